@@ -8,7 +8,7 @@ import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.consul.BlockingQueryBenchmark;
 import dev.store.bench.consul.LabeledResult;
 import dev.store.bench.consul.ResolveBenchmark;
-import dev.store.bench.load.Plan;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.stats.MarkdownTable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,8 +91,8 @@ final class ConsulCommand implements Callable<Integer> {
         }
     }
 
-    private Plan plan(int before) {
-        return new Plan(clients, 0, Duration.ofSeconds(before), Duration.ofSeconds(seconds), Duration.ZERO);
+    private LoadPlan plan(int before) {
+        return new LoadPlan(clients, 0, Duration.ofSeconds(before), Duration.ofSeconds(seconds), Duration.ZERO);
     }
 
     private List<List<String>> rows(List<String> systems) {

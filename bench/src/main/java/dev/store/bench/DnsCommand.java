@@ -4,9 +4,9 @@ import dev.store.api.text.HostPort;
 import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.DnsWorkload;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
@@ -51,14 +51,14 @@ final class DnsCommand implements Callable<Integer> {
                 Connections connections = new Connections(cluster.endpoints().subList(0, 1), 8, 2)) {
             HostPort node = HostPort.parse(cluster.endpoints().get(0), null);
             InetSocketAddress dns = new InetSocketAddress(node.host(), node.port() + DNS_PORT_OFFSET);
-            Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), System.err);
+            LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), System.err);
             // The first workload registers the service that all three resolve.
             for (Workload load : List.of(
                     Workloads.named(RESOLVE, connections, LoadSettings.standard(10_000, 256, 0), clients, driver),
                     new DnsWorkload(dns, NAME, TYPE_A, "DNS, A"),
                     new DnsWorkload(dns, NAME, TYPE_SRV, "DNS, SRV with addresses"))) {
                 try (load) {
-                    Plan plan = new Plan(
+                    LoadPlan plan = new LoadPlan(
                             clients, 0, Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds), Duration.ZERO);
                     driver.run(load, plan).forEach(each -> rows.add(row(each)));
                 }

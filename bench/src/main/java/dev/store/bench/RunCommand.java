@@ -1,11 +1,11 @@
 package dev.store.bench;
 
 import dev.store.bench.cluster.LocalCluster;
+import dev.store.bench.load.ClientCredentials;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
-import dev.store.bench.load.Proof;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
@@ -149,7 +149,7 @@ final class RunCommand implements Callable<Integer> {
                 cluster.checkAlive();
             }
         } else {
-            measurements = run(endpoints, Servers.ELSEWHERE, settings);
+            measurements = run(endpoints, Servers.REMOTE, settings);
         }
         System.out.println(written.write(measurements, Map.of("machine", Machine.facts())));
         return 0;
@@ -158,13 +158,13 @@ final class RunCommand implements Callable<Integer> {
     private List<Measurement> run(List<String> targets, Servers servers, LoadSettings settings) {
         List<Measurement> measurements = new ArrayList<>();
         Duration warm = Duration.ofSeconds(warmUp);
-        Driver driver = new Driver(servers, System.err);
-        Proof credentials = new Proof(authorities, certificate, key, Proof.token(token));
+        LoadDriver driver = new LoadDriver(servers, System.err);
+        ClientCredentials credentials = new ClientCredentials(authorities, certificate, key, ClientCredentials.token(token));
         try (Connections open = new Connections(targets, connections, threads, credentials)) {
             for (String name : workloads) {
                 // Only the first workload runs on a cold cluster.
                 boolean cold = measurements.isEmpty() && !servers.pids().isEmpty() && warm.compareTo(COLD) >= 0;
-                Plan plan = new Plan(clients, rate, warm, Duration.ofSeconds(seconds), cold ? COLD : Duration.ZERO);
+                LoadPlan plan = new LoadPlan(clients, rate, warm, Duration.ofSeconds(seconds), cold ? COLD : Duration.ZERO);
                 try (Workload workload = Workloads.named(name, open, settings, clients, driver)) {
                     measurements.addAll(driver.run(workload, plan));
                 }

@@ -5,11 +5,11 @@ import dev.store.api.v1.ChangeUserRequest;
 import dev.store.api.v1.LoginRequest;
 import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.compare.BlockOrder;
+import dev.store.bench.load.ClientCredentials;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
-import dev.store.bench.load.Proof;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
@@ -83,7 +83,7 @@ final class SecurityCommand implements Callable<Integer> {
         Path home = Checkout.find();
         try (CliCluster open = CliCluster.start(home, false);
                 CliCluster secured = CliCluster.start(home, true)) {
-            Proof credentials = new Proof(secured.caCertificate(), null, null, secured.token());
+            ClientCredentials credentials = new ClientCredentials(secured.caCertificate(), null, null, secured.token());
             try (Connections plain = new Connections(open.endpoints(), 8, 2);
                     Connections encrypted = new Connections(secured.endpoints(), 8, 2, credentials)) {
                 Side without = new Side(OPEN, plain, open);
@@ -114,9 +114,9 @@ final class SecurityCommand implements Callable<Integer> {
     }
 
     private List<Measurement> run(String workload, Side side, int length) {
-        Driver driver = new Driver(new Servers(side.cluster.pids(), side.cluster.directory()), System.err);
+        LoadDriver driver = new LoadDriver(new Servers(side.cluster.pids(), side.cluster.directory()), System.err);
         LoadSettings settings = LoadSettings.standard(10_000, 256, 0);
-        Plan plan = new Plan(clients, 0, Duration.ofSeconds(2), Duration.ofSeconds(length), Duration.ZERO);
+        LoadPlan plan = new LoadPlan(clients, 0, Duration.ofSeconds(2), Duration.ofSeconds(length), Duration.ZERO);
         try (Workload load = Workloads.named(workload, side.connections, settings, clients, driver)) {
             return driver.run(load, plan);
         }
@@ -124,7 +124,7 @@ final class SecurityCommand implements Callable<Integer> {
 
     private void measureDuringLogins(Connections connections, CliCluster cluster) {
         connections
-                .ask(
+                .request(
                         0,
                         AccessGrpc.getChangeUserMethod(),
                         ChangeUserRequest.newBuilder()
@@ -137,7 +137,7 @@ final class SecurityCommand implements Callable<Integer> {
                 LoginRequest.newBuilder().setUser("bench").setPassword(PASSWORD).build();
         AtomicLong succeeded = new AtomicLong();
         Runnable logIn = () -> {
-            var unused = connections.ask(1, AccessGrpc.getLoginMethod(), login).thenRun(succeeded::incrementAndGet);
+            var unused = connections.request(1, AccessGrpc.getLoginMethod(), login).thenRun(succeeded::incrementAndGet);
         };
         Side with = new Side(SECURED + LOGINS, connections, cluster);
         // The first logins make the JVMs recompile the write path.

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
@@ -27,8 +27,8 @@ class LoadIT {
     private static final LoadSettings SETTINGS =
             new LoadSettings(1_000, false, 8, 256, 1_000, 100, false, 4, true, 20, 10);
     private static final Set<String> SEE_EVENTS = Set.of("watch", "service-watch", "config", "lock", "lock-contended");
-    private static final Plan CLOSED = new Plan(4, 0, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
-    private static final Plan OPEN = new Plan(4, 50, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
+    private static final LoadPlan CLOSED = new LoadPlan(4, 0, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
+    private static final LoadPlan OPEN = new LoadPlan(4, 50, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
 
     @Test
     void everyWorkloadRunsOnARealNodeWithoutAnError() {
@@ -36,11 +36,11 @@ class LoadIT {
         try (LocalCluster cluster = LocalCluster.start(Checkout.find(), 1, "");
                 Connections connections = new Connections(cluster.endpoints(), 2, 1)) {
             directory = cluster.directory();
-            Driver driver = new Driver(
+            LoadDriver driver = new LoadDriver(
                     new Servers(cluster.pids(), cluster.directory()),
                     new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
             for (String name : Workloads.NAMES) {
-                Plan plan = name.equals("watch") ? OPEN : CLOSED;
+                LoadPlan plan = name.equals("watch") ? OPEN : CLOSED;
                 try (Workload workload = Workloads.named(name, connections, SETTINGS, plan.clients(), driver)) {
                     Measurement measured = driver.run(workload, plan).get(0);
 

@@ -2,9 +2,9 @@ package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ClusterException;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.stats.ProcessStats;
@@ -144,7 +144,7 @@ final class EventStage {
     private Optional<Double> memoryWatched(SystemUnderTest peer, Cluster cluster, int watchers) {
         Job job = new Job(Work.PUT_IDLE_WATCHES, watchers, SystemUnderTest.NODES);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), watchers);
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
+        LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
         try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
             Optional<Workload> watched = session.workload(job, settings, driver);
             if (watched.isEmpty()) {
@@ -172,13 +172,13 @@ final class EventStage {
 
     /** Runs puts for a while, so that the event hits JVMs whose hot paths are compiled, as in production. */
     private void warm(Session session, Cluster cluster) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
+        LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), 0);
         try (Workload workload = session.workload(WARMING, settings, driver)
                 .orElseThrow(() -> new IllegalStateException("this system has no put workload"))) {
             driver.run(
                     workload,
-                    new Plan(WARMING.clients(), 0, Duration.ZERO, setup.times().fresh(), Duration.ZERO));
+                    new LoadPlan(WARMING.clients(), 0, Duration.ZERO, setup.times().fresh(), Duration.ZERO));
         }
     }
 

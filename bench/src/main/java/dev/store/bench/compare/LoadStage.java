@@ -1,9 +1,9 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.stats.Measurement;
@@ -86,7 +86,7 @@ final class LoadStage {
         Duration warmUp = fresh ? setup.times().fresh() : setup.times().warmUp();
         boolean fixedRate = job.work() == Work.WATCH_DELAY;
         boolean cold = fresh && stage == Stage.WRITES && !fixedRate && warmUp.compareTo(COLD) >= 0;
-        Plan plan = new Plan(
+        LoadPlan plan = new LoadPlan(
                 job.clients(),
                 fixedRate ? WATCHED_PUTS_PER_SECOND : 0,
                 warmUp,
@@ -103,7 +103,7 @@ final class LoadStage {
                     peer,
                     cluster,
                     job,
-                    new Plan(
+                    new LoadPlan(
                             job.clients(),
                             rate,
                             setup.times().warmUp().dividedBy(2),
@@ -118,7 +118,7 @@ final class LoadStage {
         return !work.countsEvents() && work != Work.LOCK_CONTENDED;
     }
 
-    private boolean run(SystemUnderTest peer, Cluster cluster, Job job, Plan plan) {
+    private boolean run(SystemUnderTest peer, Cluster cluster, Job job, LoadPlan plan) {
         progress.printf(
                 "bench: block %d, %s: %s%s%n",
                 block,
@@ -129,7 +129,7 @@ final class LoadStage {
                 ? LoadSettings.idle(keySpace, setup.sizes().valueBytes(), job.watchers())
                 : setup.sizes().settings(keySpace, job.watchers());
         try (Session session = peer.open(cluster, job.connections())) {
-            Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
+            LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
             Optional<Workload> found = session.workload(job, settings, driver);
             if (found.isEmpty()) {
                 return false;

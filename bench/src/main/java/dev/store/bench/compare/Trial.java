@@ -2,9 +2,9 @@ package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ClusterException;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
 import dev.store.bench.load.SequentialLoad;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
@@ -52,7 +52,7 @@ final class Trial implements AutoCloseable {
     Measurement sequentialPuts(long count, Duration period) {
         Job job = Job.of("put@1/" + SystemUnderTest.NODES, 1, 1);
         try (Session session = peer.open(cluster, job.connections());
-                Workload puts = workload(session, job, new Driver(servers, progress))) {
+                Workload puts = workload(session, job, new LoadDriver(servers, progress))) {
             ThreadProfile before = profile();
             Measurement measured = SequentialLoad.run(puts, count, period, servers);
             report(count + " sequential puts", before, count);
@@ -63,11 +63,11 @@ final class Trial implements AutoCloseable {
     /** Runs a job of {@code bench compare} at its highest rate. */
     Measurement load(String name, Duration warmUp) {
         Job job = Job.of(name, 1, SystemUnderTest.NODES);
-        Driver driver = new Driver(servers, progress);
+        LoadDriver driver = new LoadDriver(servers, progress);
         try (Session session = peer.open(cluster, job.connections());
                 Workload workload = workload(session, job, driver)) {
             ThreadProfile[] before = {ThreadProfile.EMPTY};
-            Plan plan = new Plan(job.clients(), 0, warmUp, interval(), Duration.ZERO);
+            LoadPlan plan = new LoadPlan(job.clients(), 0, warmUp, interval(), Duration.ZERO);
             Measurement measured =
                     driver.run(workload, plan, () -> before[0] = profile()).get(0);
             if (!measured.errors().isEmpty()) {
@@ -101,7 +101,7 @@ final class Trial implements AutoCloseable {
         return results;
     }
 
-    private static Workload workload(Session session, Job job, Driver driver) {
+    private static Workload workload(Session session, Job job, LoadDriver driver) {
         return session.workload(job, LoadSettings.standard(KEYS, VALUE_BYTES, job.watchers()), driver)
                 .orElseThrow(() -> new IllegalArgumentException("this system has no workload " + job.label()));
     }

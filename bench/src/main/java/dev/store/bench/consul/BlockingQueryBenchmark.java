@@ -2,7 +2,7 @@ package dev.store.bench.consul;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.load.HttpClients;
-import dev.store.bench.load.HttpClients.Answer;
+import dev.store.bench.load.HttpClients.Response;
 import dev.store.bench.stats.ProcessStats;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class BlockingQueryBenchmark {
             int service = i % indexes.length;
             String path = Catalog.path(name(service)) + "?wait=10m&index=" + indexes[service];
             waiting.get(service)
-                    .add(waiters.ask(i, "GET", path, "").thenAccept((Answer response) -> completed.incrementAndGet()));
+                    .add(waiters.send(i, "GET", path, "").thenAccept((Response response) -> completed.incrementAndGet()));
         }
         return waiting;
     }

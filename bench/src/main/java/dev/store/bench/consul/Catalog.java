@@ -1,7 +1,7 @@
 package dev.store.bench.consul;
 
 import dev.store.bench.load.HttpClients;
-import dev.store.bench.load.HttpClients.Answer;
+import dev.store.bench.load.HttpClients.Response;
 
 /** Reads and writes Consul's catalog over the first connection of an {@link HttpClients}. */
 final class Catalog {
@@ -21,7 +21,7 @@ final class Catalog {
 
     /** Registers or updates an instance. */
     void register(String service, String id) {
-        Answer response = clients.ask(0, "PUT", "/v1/catalog/register", INSTANCE.formatted(service, id))
+        Response response = clients.send(0, "PUT", "/v1/catalog/register", INSTANCE.formatted(service, id))
                 .join();
         if (response.status() != 200) {
             throw new IllegalStateException("register " + service + ": " + response);
@@ -30,6 +30,6 @@ final class Catalog {
 
     /** Returns the index for a blocking query that waits for the next change of a service. */
     long index(String service) {
-        return clients.ask(0, "GET", path(service), "").join().index();
+        return clients.send(0, "GET", path(service), "").join().index();
     }
 }

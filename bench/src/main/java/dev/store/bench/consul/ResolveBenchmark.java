@@ -1,9 +1,9 @@
 package dev.store.bench.consul;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.load.Driver;
 import dev.store.bench.load.HttpClients;
-import dev.store.bench.load.Plan;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.stats.Measurement;
@@ -27,7 +27,7 @@ public final class ResolveBenchmark {
     }
 
     /** Queries all servers, first with {@code stale} reads and then with the default consistency. */
-    public List<LabeledResult> measure(Plan first, Plan second) {
+    public List<LabeledResult> measure(LoadPlan first, LoadPlan second) {
         List<LabeledResult> results = new ArrayList<>();
         try (HttpClients clients = new HttpClients(cluster.endpoints(), first.clients(), THREADS)) {
             Catalog catalog = new Catalog(clients);
@@ -41,8 +41,8 @@ public final class ResolveBenchmark {
         return results;
     }
 
-    private void measure(Workload load, Plan plan, List<LabeledResult> results) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
+    private void measure(Workload load, LoadPlan plan, List<LabeledResult> results) {
+        LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
         Measurement found = driver.run(load, plan).get(0);
         results.add(new LabeledResult(load.name() + ", per second", found.perSecond()));
         results.add(new LabeledResult(load.name() + ", p99 ms", found.latency().p99() / 1e3));

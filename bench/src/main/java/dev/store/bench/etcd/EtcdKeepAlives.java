@@ -61,7 +61,7 @@ final class EtcdKeepAlives implements Workload {
 
     @Override
     public void close() {
-        streams.forEach(KeepAliveStream::end);
+        streams.forEach(KeepAliveStream::halfClose);
     }
 
     private static LeaseKeepAliveRequest request(long lease) {

@@ -2,7 +2,7 @@ package dev.store.bench.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Data;
+import dev.store.bench.load.DataGenerator;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Operation;
 import io.etcd.jetcd.api.Compare;
@@ -26,12 +26,12 @@ final class EtcdKv {
 
     private final Connections connections;
     private final LoadSettings settings;
-    private final Data data;
+    private final DataGenerator data;
 
     EtcdKv(Connections connections, LoadSettings settings) {
         this.connections = connections;
         this.settings = settings;
-        this.data = new Data(settings);
+        this.data = new DataGenerator(settings);
     }
 
     Operation put() {
@@ -121,7 +121,7 @@ final class EtcdKv {
         for (long i = first; i < last; i++) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(data.key(i))));
         }
-        return connections.ask((int) (first % 997), KVGrpc.getTxnMethod(), txn.build());
+        return connections.request((int) (first % 997), KVGrpc.getTxnMethod(), txn.build());
     }
 
     private PutRequest put(ByteString key) {

@@ -41,7 +41,7 @@ final class EtcdLeases {
                 client, LeaseGrpc.getLeaseGrantMethod(), request, granted -> put(client, granted, done), done);
     }
 
-    private void put(int client, LeaseGrantResponse granted, Operation.Done done) {
+    private void put(int client, LeaseGrantResponse granted, Operation.Callback done) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("services/cycle-" + client % 16 + "/" + client))
                 .setValue(RECORD)
@@ -55,7 +55,7 @@ final class EtcdLeases {
                 done);
     }
 
-    private void revoke(int client, long lease, Operation.Done done) {
+    private void revoke(int client, long lease, Operation.Callback done) {
         connections.call(
                 client,
                 LeaseGrpc.getLeaseRevokeMethod(),
@@ -69,7 +69,7 @@ final class EtcdLeases {
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         List<CompletableFuture<LeaseGrantResponse>> granted = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
-            granted.add(connections.ask(client, LeaseGrpc.getLeaseGrantMethod(), request));
+            granted.add(connections.request(client, LeaseGrpc.getLeaseGrantMethod(), request));
         }
         return granted.stream().map(grant -> grant.join().getID()).toList();
     }

@@ -2,9 +2,9 @@ package dev.store.bench.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.HandOver;
+import dev.store.bench.load.LatencyRecorder;
+import dev.store.bench.load.LockGrantTimer;
 import dev.store.bench.load.Operation;
-import dev.store.bench.load.Timings;
 import dev.store.bench.load.Workload;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
@@ -20,14 +20,14 @@ final class EtcdLocks implements Workload {
     private final Connections connections;
     private final int clients;
     private final boolean contended;
-    private final HandOver handOver;
+    private final LockGrantTimer handOver;
     private List<Long> leases = List.of();
 
-    EtcdLocks(Connections connections, int clients, boolean contended, Timings timings) {
+    EtcdLocks(Connections connections, int clients, boolean contended, LatencyRecorder timings) {
         this.connections = connections;
         this.clients = clients;
         this.contended = contended;
-        this.handOver = new HandOver(timings, contended);
+        this.handOver = new LockGrantTimer(timings, contended);
     }
 
     @Override
@@ -53,15 +53,15 @@ final class EtcdLocks implements Workload {
                     LockGrpc.getLockMethod(),
                     request,
                     (LockResponse held) -> {
-                        handOver.held(askedNanos);
+                        handOver.granted(askedNanos);
                         unlock(client, held, done);
                     },
                     done);
         };
     }
 
-    private void unlock(int client, LockResponse held, Operation.Done done) {
-        handOver.givingBack();
+    private void unlock(int client, LockResponse held, Operation.Callback done) {
+        handOver.releasing();
         connections.call(
                 client,
                 LockGrpc.getUnlockMethod(),

@@ -57,7 +57,7 @@ final class EtcdMassExpiry implements Session.Lapse {
     @Override
     public long left() {
         return connections
-                .ask(
+                .request(
                         0,
                         KVGrpc.getRangeMethod(),
                         RangeRequest.newBuilder()
@@ -72,12 +72,12 @@ final class EtcdMassExpiry implements Session.Lapse {
 
     private CompletableFuture<Long> grantWithKey(int number) {
         return connections
-                .ask(
+                .request(
                         number,
                         LeaseGrpc.getLeaseGrantMethod(),
                         LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())
                 .thenCompose(granted -> connections
-                        .ask(
+                        .request(
                                 number,
                                 KVGrpc.getPutMethod(),
                                 PutRequest.newBuilder()

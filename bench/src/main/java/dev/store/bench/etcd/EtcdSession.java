@@ -2,11 +2,11 @@ package dev.store.bench.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Driver;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.FanOutWorkload;
+import dev.store.bench.load.IdleWatchesWorkload;
+import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Preload;
-import dev.store.bench.load.WhileWatched;
 import dev.store.bench.load.Workload;
 import dev.store.bench.work.Job;
 import dev.store.bench.work.Session;
@@ -30,7 +30,7 @@ public final class EtcdSession implements Session {
     }
 
     @Override
-    public Optional<Workload> workload(Job job, LoadSettings settings, Driver driver) {
+    public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
         String name = job.work().label();
         EtcdKv keys = new EtcdKv(connections, settings);
         EtcdLeases leases = new EtcdLeases(connections);
@@ -43,19 +43,19 @@ public final class EtcdSession implements Session {
                     case RANGE -> Workload.of(name, keys.range());
                     case TXN -> Workload.of(name, keys.txn());
                     case WATCH, WATCH_DELAY ->
-                        new FanOut(
+                        new FanOutWorkload(
                                 new EtcdWatches(connections, settings.watchersPerStream()),
                                 settings,
                                 job.clients(),
                                 driver.timings());
                     // Applications watch one configuration value, each on its own stream.
                     case CONFIG_PUSH ->
-                        new FanOut(new EtcdWatches(connections, 1), settings, job.clients(), driver.timings());
+                        new FanOutWorkload(new EtcdWatches(connections, 1), settings, job.clients(), driver.timings());
                     case WATCH_CREATE -> EtcdWatches.cycles(name, connections, job.clients());
                     case PUT_IDLE_WATCHES ->
-                        new WhileWatched(
+                        new IdleWatchesWorkload(
                                 Workload.of(name, keys.put()),
-                                new FanOut(
+                                new FanOutWorkload(
                                         new EtcdWatches(connections, settings.watchersPerStream()),
                                         settings,
                                         job.clients(),
@@ -80,7 +80,7 @@ public final class EtcdSession implements Session {
 
     @Override
     public CompletableFuture<?> put(int connection, Duration timeout) {
-        return connections.ask(
+        return connections.request(
                 connection,
                 KVGrpc.getPutMethod(),
                 PutRequest.newBuilder().setKey(PROBE).setValue(PROBE).build(),
@@ -89,7 +89,7 @@ public final class EtcdSession implements Session {
 
     @Override
     public CompletableFuture<?> read(int connection, Duration timeout) {
-        return connections.ask(
+        return connections.request(
                 connection,
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder().setKey(PROBE).setSerializable(true).build(),

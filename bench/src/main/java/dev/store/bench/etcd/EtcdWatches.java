@@ -3,9 +3,9 @@ package dev.store.bench.etcd;
 import com.google.protobuf.ByteString;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.Failures;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.FanOutWorkload;
 import dev.store.bench.load.Operation;
-import dev.store.bench.load.WatchCycles;
+import dev.store.bench.load.WatchCycleWorkload;
 import dev.store.bench.load.Workload;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Opens etcd watches of one key, with a configurable number of watches per stream. */
-final class EtcdWatches implements FanOut.Wire {
+final class EtcdWatches implements FanOutWorkload.Protocol {
     private final Connections connections;
     private final int watchesPerStream;
     private final List<StreamObserver<WatchRequest>> streams = new ArrayList<>();
@@ -36,11 +36,11 @@ final class EtcdWatches implements FanOut.Wire {
 
     /** Returns a workload in which each client repeatedly creates and cancels a watch of its own key. */
     static Workload cycles(String name, Connections connections, int clients) {
-        return new WatchCycles<>(
+        return new WatchCycleWorkload<>(
                 name,
                 connections,
                 clients,
-                new WatchCycles.Protocol<>(
+                new WatchCycleWorkload.Protocol<>(
                         WatchGrpc.getWatchMethod(),
                         client -> WatchRequest.newBuilder()
                                 .setCreateRequest(WatchCreateRequest.newBuilder()
@@ -55,9 +55,9 @@ final class EtcdWatches implements FanOut.Wire {
     }
 
     @Override
-    public void watch(int watchers, FanOut.Arrivals arrivals) {
+    public void watch(int watchers, FanOutWorkload.WatchListener arrivals) {
         WatchRequest create = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(FanOut.KEY))
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(FanOutWorkload.KEY))
                 .build();
         for (int left = watchers; left > 0; left -= watchesPerStream) {
             StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(
@@ -71,11 +71,11 @@ final class EtcdWatches implements FanOut.Wire {
     }
 
     @Override
-    public void put(int client, ByteString value, Operation.Done done) {
+    public void put(int client, ByteString value, Operation.Callback done) {
         connections.call(
                 client,
                 KVGrpc.getPutMethod(),
-                PutRequest.newBuilder().setKey(FanOut.KEY).setValue(value).build(),
+                PutRequest.newBuilder().setKey(FanOutWorkload.KEY).setValue(value).build(),
                 done);
     }
 
@@ -88,9 +88,9 @@ final class EtcdWatches implements FanOut.Wire {
     }
 
     private final class ResponseObserver implements StreamObserver<WatchResponse> {
-        private final FanOut.Arrivals arrivals;
+        private final FanOutWorkload.WatchListener arrivals;
 
-        ResponseObserver(FanOut.Arrivals arrivals) {
+        ResponseObserver(FanOutWorkload.WatchListener arrivals) {
             this.arrivals = arrivals;
         }
 
@@ -102,7 +102,7 @@ final class EtcdWatches implements FanOut.Wire {
                 arrivals.failed("CANCELED");
             }
             for (Event event : response.getEventsList()) {
-                arrivals.got(event.getKv().getValue());
+                arrivals.received(event.getKv().getValue());
             }
         }
 

@@ -8,18 +8,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A closed-loop load generator: each client starts its next operation when the previous one has completed. It measures
  * maximum throughput.
  */
-final class ClosedLoop implements Loop {
+final class ClosedLoop implements LoadLoop {
     /** The backoff after an error, so that clients do not flood a cluster that has no leader. */
     private static final long PAUSE_MILLIS = 20;
 
     private final Operation operation;
     private final int clients;
-    private final Timings timings;
+    private final LatencyRecorder timings;
     private final ScheduledExecutorService timer;
     private final AtomicInteger inFlight = new AtomicInteger();
     private volatile boolean stopped;
 
-    ClosedLoop(Operation operation, int clients, Timings timings, ScheduledExecutorService timer) {
+    ClosedLoop(Operation operation, int clients, LatencyRecorder timings, ScheduledExecutorService timer) {
         this.operation = operation;
         this.clients = clients;
         this.timings = timings;
@@ -43,7 +43,7 @@ final class ClosedLoop implements Loop {
         return inFlight.get();
     }
 
-    private final class Client implements Operation.Done {
+    private final class Client implements Operation.Callback {
         private final int number;
         private long startNanos;
 

@@ -27,7 +27,7 @@ public final class ConfigSubscriber implements ClientResponseObserver<ConfigSubs
     /** Receives the subscriber's events. */
     public interface Listener {
         /** Called when the initial snapshot is complete. */
-        void inStep();
+        void snapshotComplete();
 
         /** Called for each new version. */
         void next(ByteString content);
@@ -74,7 +74,7 @@ public final class ConfigSubscriber implements ClientResponseObserver<ConfigSubs
                             .build());
         }
         if (response.getInStep()) {
-            listener.inStep();
+            listener.snapshotComplete();
         }
     }
 

@@ -21,11 +21,11 @@ final class ConfigWorkload implements Workload {
 
     private final Connections connections;
     private final LoadSettings settings;
-    private final Timings timings;
+    private final LatencyRecorder timings;
     private final String padding;
     private final List<StreamObserver<ConfigSubscribeRequest>> streams = new ArrayList<>();
 
-    ConfigWorkload(Connections connections, LoadSettings settings, Timings timings) {
+    ConfigWorkload(Connections connections, LoadSettings settings, LatencyRecorder timings) {
         this.connections = connections;
         this.settings = settings;
         this.timings = timings;
@@ -41,7 +41,7 @@ final class ConfigWorkload implements Workload {
     public void prepare() {
         CountDownLatch inStep = new CountDownLatch(settings.watchers());
         for (int i = 0; i < settings.watchers(); i++) {
-            streams.add(ConfigSubscriber.open(connections.of(i), "subscriber-" + i, key(0), new Arrivals(inStep)));
+            streams.add(ConfigSubscriber.open(connections.of(i), "subscriber-" + i, key(0), new SubscriberListener(inStep)));
         }
         try {
             if (!inStep.await(60, TimeUnit.SECONDS)) {
@@ -77,15 +77,15 @@ final class ConfigWorkload implements Workload {
         streams.forEach(StreamObserver::onCompleted);
     }
 
-    private final class Arrivals implements ConfigSubscriber.Listener {
+    private final class SubscriberListener implements ConfigSubscriber.Listener {
         private final CountDownLatch inStep;
 
-        Arrivals(CountDownLatch inStep) {
+        SubscriberListener(CountDownLatch inStep) {
             this.inStep = inStep;
         }
 
         @Override
-        public void inStep() {
+        public void snapshotComplete() {
             inStep.countDown();
         }
 

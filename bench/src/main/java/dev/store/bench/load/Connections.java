@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Connections implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final EventLoopGroup eventLoops;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** Opens {@code count} plaintext connections, assigned to the endpoints round-robin. */
     public Connections(List<String> endpoints, int count, int threads) {
-        this(endpoints, count, threads, Proof.NONE);
+        this(endpoints, count, threads, ClientCredentials.NONE);
     }
 
     /** Opens {@code count} connections with the given TLS settings and credentials. */
-    public Connections(List<String> endpoints, int count, int threads, Proof proof) {
+    public Connections(List<String> endpoints, int count, int threads, ClientCredentials credentials) {
         eventLoops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
         for (int i = 0; i < count; i++) {
             NettyChannelBuilder channel = NettyChannelBuilder.forTarget(endpoints.get(i % endpoints.size()))
@@ -43,7 +43,7 @@ public final class Connections implements AutoCloseable {
                     .channelType(NioSocketChannel.class)
                     .directExecutor()
                     .maxInboundMessageSize(MAX_MESSAGE_BYTES);
-            proof.apply(channel);
+            credentials.apply(channel);
             channels.add(channel.build());
         }
     }
@@ -54,19 +54,19 @@ public final class Connections implements AutoCloseable {
     }
 
     /** Makes a unary call for a client. */
-    public <Q, A> void call(int client, MethodDescriptor<Q, A> method, Q request, Operation.Done done) {
+    public <Q, A> void call(int client, MethodDescriptor<Q, A> method, Q request, Operation.Callback done) {
         ClientCalls.asyncUnaryCall(of(client).newCall(method, CallOptions.DEFAULT), request, new Reply<>(done));
     }
 
     /** Makes a unary call and passes the response to {@code next}. It completes the operation only on an error. */
     public <Q, A> void call(
-            int client, MethodDescriptor<Q, A> method, Q request, Consumer<A> next, Operation.Done done) {
+            int client, MethodDescriptor<Q, A> method, Q request, Consumer<A> next, Operation.Callback done) {
         ClientCalls.asyncUnaryCall(of(client).newCall(method, CallOptions.DEFAULT), request, new StreamObserver<>() {
-            private @Nullable A answer;
+            private @Nullable A response;
 
             @Override
             public void onNext(A value) {
-                answer = value;
+                response = value;
             }
 
             @Override
@@ -76,42 +76,42 @@ public final class Connections implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                if (answer != null) {
-                    next.accept(answer);
+                if (response != null) {
+                    next.accept(response);
                 }
             }
         });
     }
 
     /** Makes a unary call with the default timeout, and returns its response. */
-    public <Q, A> CompletableFuture<A> ask(int client, MethodDescriptor<Q, A> method, Q request) {
-        return ask(client, method, request, PATIENCE);
+    public <Q, A> CompletableFuture<A> request(int client, MethodDescriptor<Q, A> method, Q request) {
+        return request(client, method, request, TIMEOUT);
     }
 
     /** Makes a unary call with the given timeout, and returns its response. */
-    public <Q, A> CompletableFuture<A> ask(int client, MethodDescriptor<Q, A> method, Q request, Duration patience) {
-        CompletableFuture<A> answer = new CompletableFuture<>();
+    public <Q, A> CompletableFuture<A> request(int client, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        CompletableFuture<A> response = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(
                 of(client)
                         .newCall(
                                 method,
-                                CallOptions.DEFAULT.withDeadlineAfter(patience.toNanos(), TimeUnit.NANOSECONDS)),
+                                CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)),
                 request,
                 new StreamObserver<>() {
                     @Override
                     public void onNext(A value) {
-                        answer.complete(value);
+                        response.complete(value);
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        answer.completeExceptionally(failure);
+                        response.completeExceptionally(failure);
                     }
 
                     @Override
                     public void onCompleted() {}
                 });
-        return answer;
+        return response;
     }
 
     @Override
@@ -121,9 +121,9 @@ public final class Connections implements AutoCloseable {
     }
 
     private static final class Reply<A> implements StreamObserver<A> {
-        private final Operation.Done done;
+        private final Operation.Callback done;
 
-        Reply(Operation.Done done) {
+        Reply(Operation.Callback done) {
             this.done = done;
         }
 

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * query id.
  */
 public final class DnsWorkload implements Workload {
-    private static final int ANSWER_BYTES = 8_192;
-    private static final int WAITING_BYTES = 1 << 20;
-    private static final int MOST_CLIENTS = 1 << 16;
+    private static final int RESPONSE_BYTES = 8_192;
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
+    private static final int MAX_CLIENTS = 1 << 16;
 
     private final String name;
     private final byte[] query;
     private final InetSocketAddress server;
-    private final AtomicReferenceArray<Operation.@Nullable Done> waiting = new AtomicReferenceArray<>(MOST_CLIENTS);
+    private final AtomicReferenceArray<Operation.@Nullable Callback> waiting = new AtomicReferenceArray<>(MAX_CLIENTS);
     private final DatagramChannel socket;
 
     /**
@@ -38,13 +38,13 @@ public final class DnsWorkload implements Workload {
         this.query = query(domain, type);
         try {
             socket = DatagramChannel.open();
-            socket.setOption(StandardSocketOptions.SO_RCVBUF, WAITING_BYTES);
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a UDP socket", e);
         }
     }
 
-    /** Encodes a query (RFC 1035, section 4) that advertises a UDP payload size of {@link #ANSWER_BYTES} (RFC 6891). */
+    /** Encodes a query (RFC 1035, section 4) that advertises a UDP payload size of {@link #RESPONSE_BYTES} (RFC 6891). */
     private static byte[] query(String domain, int type) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(new byte[] {0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 1});
@@ -54,7 +54,7 @@ public final class DnsWorkload implements Workload {
             out.writeBytes(text);
         }
         out.writeBytes(new byte[] {0, 0, (byte) type, 0, 1});
-        out.writeBytes(new byte[] {0, 0, 41, (byte) (ANSWER_BYTES >> 8), (byte) ANSWER_BYTES, 0, 0, 0, 0, 0, 0});
+        out.writeBytes(new byte[] {0, 0, 41, (byte) (RESPONSE_BYTES >> 8), (byte) RESPONSE_BYTES, 0, 0, 0, 0, 0, 0});
         return out.toByteArray();
     }
 
@@ -76,15 +76,15 @@ public final class DnsWorkload implements Workload {
     }
 
     private void read() {
-        ByteBuffer answer = ByteBuffer.allocateDirect(ANSWER_BYTES);
+        ByteBuffer response = ByteBuffer.allocateDirect(RESPONSE_BYTES);
         while (socket.isOpen()) {
             try {
-                socket.read(answer.clear());
-                answer.flip();
-                Operation.Done done = waiting.getAndSet(answer.getShort(0) & 0xffff, null);
-                int code = answer.get(3) & 0xf;
+                socket.read(response.clear());
+                response.flip();
+                Operation.Callback done = waiting.getAndSet(response.getShort(0) & 0xffff, null);
+                int code = response.get(3) & 0xf;
                 // Check RCODE and ANCOUNT.
-                if (done != null && code == 0 && answer.getShort(6) > 0) {
+                if (done != null && code == 0 && response.getShort(6) > 0) {
                     done.succeeded();
                 } else if (done != null) {
                     done.failed("RCODE " + code);

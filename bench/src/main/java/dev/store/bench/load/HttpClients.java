@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A pool of HTTP/1.1 connections, each with at most one request in flight. */
 public final class HttpClients implements AutoCloseable {
-    private static final int MAX_ANSWER_BYTES = 4 << 20;
+    private static final int MAX_RESPONSE_BYTES = 4 << 20;
 
     private final MultiThreadIoEventLoopGroup eventLoops;
     private final List<Connection> connections = new ArrayList<>();
 
     /** A response. {@code index} is its {@code X-Consul-Index} header, or 0 if it has none. */
-    public record Answer(int status, long index, String body) {}
+    public record Response(int status, long index, String body) {}
 
     /** Opens {@code count} connections, assigned to the {@code host:port} endpoints round-robin. */
     public HttpClients(List<String> endpoints, int count, int threads) {
@@ -46,7 +46,7 @@ public final class HttpClients implements AutoCloseable {
 
     private Connection connect(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
-        Answers answers = new Answers();
+        ResponseHandler responses = new ResponseHandler();
         Channel channel = new Bootstrap()
                 .group(eventLoops)
                 .channel(NioSocketChannel.class)
@@ -54,17 +54,17 @@ public final class HttpClients implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel opened) {
                         opened.pipeline()
-                                .addLast(new HttpClientCodec(), new HttpObjectAggregator(MAX_ANSWER_BYTES), answers);
+                                .addLast(new HttpClientCodec(), new HttpObjectAggregator(MAX_RESPONSE_BYTES), responses);
                     }
                 })
                 .connect(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)))
                 .syncUninterruptibly()
                 .channel();
-        return new Connection(endpoint, channel, answers);
+        return new Connection(endpoint, channel, responses);
     }
 
     /** Sends a request. The client must not have another one in flight. */
-    public CompletableFuture<Answer> ask(int client, String method, String path, String body) {
+    public CompletableFuture<Response> send(int client, String method, String path, String body) {
         Connection connection = connections.get(client);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         FullHttpRequest request = new DefaultFullHttpRequest(
@@ -72,23 +72,23 @@ public final class HttpClients implements AutoCloseable {
         request.headers()
                 .set(HttpHeaderNames.HOST, connection.endpoint)
                 .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
-        CompletableFuture<Answer> answer = connection.answers.expect();
+        CompletableFuture<Response> response = connection.responses.expect();
         connection.channel.writeAndFlush(request).addListener(sent -> {
             if (!sent.isSuccess()) {
-                answer.completeExceptionally(sent.cause());
+                response.completeExceptionally(sent.cause());
             }
         });
-        return answer;
+        return response;
     }
 
     /** Returns an operation that sends a GET request for a path. */
     public Operation get(String path) {
         return (client, done) -> {
-            var unused = ask(client, "GET", path, "").whenComplete((answer, failure) -> {
-                if (failure == null && answer.status() == 200) {
+            var unused = send(client, "GET", path, "").whenComplete((response, failure) -> {
+                if (failure == null && response.status() == 200) {
                     done.succeeded();
                 } else {
-                    done.failed(failure == null ? "HTTP " + answer.status() : "CONNECTION LOST");
+                    done.failed(failure == null ? "HTTP " + response.status() : "CONNECTION LOST");
                 }
             });
         };
@@ -99,23 +99,23 @@ public final class HttpClients implements AutoCloseable {
         eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 
-    private record Connection(String endpoint, Channel channel, Answers answers) {}
+    private record Connection(String endpoint, Channel channel, ResponseHandler responses) {}
 
     /** Completes the future of a connection's pending request with its response. */
-    private static final class Answers extends SimpleChannelInboundHandler<FullHttpResponse> {
-        private final AtomicReference<@Nullable CompletableFuture<Answer>> waiting = new AtomicReference<>();
+    private static final class ResponseHandler extends SimpleChannelInboundHandler<FullHttpResponse> {
+        private final AtomicReference<@Nullable CompletableFuture<Response>> waiting = new AtomicReference<>();
 
-        CompletableFuture<Answer> expect() {
-            CompletableFuture<Answer> answer = new CompletableFuture<>();
-            waiting.set(answer);
-            return answer;
+        CompletableFuture<Response> expect() {
+            CompletableFuture<Response> response = new CompletableFuture<>();
+            waiting.set(response);
+            return response;
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
-            CompletableFuture<Answer> answer = waiting.getAndSet(null);
-            if (answer != null) {
-                answer.complete(new Answer(
+            CompletableFuture<Response> reply = waiting.getAndSet(null);
+            if (reply != null) {
+                reply.complete(new Response(
                         response.status().code(),
                         Long.parseLong(response.headers().get("X-Consul-Index", "0")),
                         response.content().toString(StandardCharsets.UTF_8)));
@@ -124,9 +124,9 @@ public final class HttpClients implements AutoCloseable {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            CompletableFuture<Answer> answer = waiting.getAndSet(null);
-            if (answer != null) {
-                answer.completeExceptionally(new IOException("the connection was closed"));
+            CompletableFuture<Response> response = waiting.getAndSet(null);
+            if (response != null) {
+                response.completeExceptionally(new IOException("the connection was closed"));
             }
         }
     }

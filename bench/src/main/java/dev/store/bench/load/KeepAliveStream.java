@@ -19,7 +19,7 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
     private final Predicate<R> alive;
     private final boolean forOneMessage;
     private final StreamObserver<Q> requests;
-    private volatile Operation.@Nullable Done waiting;
+    private volatile Operation.@Nullable Callback waiting;
     private volatile @Nullable String failure;
 
     private KeepAliveStream(
@@ -46,14 +46,14 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
      * @param alive tests whether a response reports the lease as alive
      */
     public static <Q, R> void once(
-            Channel channel, MethodDescriptor<Q, R> method, Q request, Predicate<R> alive, Operation.Done done) {
+            Channel channel, MethodDescriptor<Q, R> method, Q request, Predicate<R> alive, Operation.Callback done) {
         KeepAliveStream<Q, R> stream = new KeepAliveStream<>(channel, method, request, alive, true);
         stream.renew(done);
-        stream.end();
+        stream.halfClose();
     }
 
     /** Sends a keepalive. */
-    public void renew(Operation.Done done) {
+    public void renew(Operation.Callback done) {
         String ended = failure;
         if (ended != null) {
             done.failed(ended);
@@ -64,7 +64,7 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
     }
 
     /** Half-closes the stream. */
-    public void end() {
+    public void halfClose() {
         if (failure == null) {
             requests.onCompleted();
         }
@@ -73,26 +73,26 @@ public final class KeepAliveStream<Q, R> implements StreamObserver<R> {
     @Override
     public void onNext(R response) {
         if (!alive.test(response)) {
-            answer("LEASE_NOT_FOUND");
+            complete("LEASE_NOT_FOUND");
         } else if (!forOneMessage) {
-            answer(null);
+            complete(null);
         }
     }
 
     @Override
     public void onError(Throwable error) {
         failure = Failures.code(error);
-        answer(failure);
+        complete(failure);
     }
 
     @Override
     public void onCompleted() {
         failure = "STREAM_ENDED";
-        answer(forOneMessage ? null : failure);
+        complete(forOneMessage ? null : failure);
     }
 
-    private void answer(@Nullable String error) {
-        Operation.Done done = waiting;
+    private void complete(@Nullable String error) {
+        Operation.Callback done = waiting;
         if (done != null) {
             waiting = null;
             if (error == null) {

@@ -30,7 +30,7 @@ final class KeepAliveWorkload implements Workload {
     public void prepare() {
         List<CompletableFuture<LeaseGrantResponse>> granted = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
-            granted.add(connections.ask(
+            granted.add(connections.request(
                     client,
                     LeaseGrpc.getGrantMethod(),
                     LeaseGrantRequest.newBuilder().setTtlMs(TTL_MILLIS).build()));
@@ -53,6 +53,6 @@ final class KeepAliveWorkload implements Workload {
 
     @Override
     public void close() {
-        streams.forEach(KeepAliveStream::end);
+        streams.forEach(KeepAliveStream::halfClose);
     }
 }

@@ -26,11 +26,11 @@ final class KvWorkload implements Workload {
 
     private final String name;
     private final Connections connections;
-    private final Data data;
+    private final DataGenerator data;
     private final LoadSettings settings;
     private final Operation operation;
 
-    private KvWorkload(String name, Connections connections, LoadSettings settings, Data data, Operation operation) {
+    private KvWorkload(String name, Connections connections, LoadSettings settings, DataGenerator data, Operation operation) {
         this.name = name;
         this.connections = connections;
         this.settings = settings;
@@ -38,7 +38,7 @@ final class KvWorkload implements Workload {
         this.operation = operation;
     }
 
-    static Workload put(Connections connections, LoadSettings settings, Data data, int clients) {
+    static Workload put(Connections connections, LoadSettings settings, DataGenerator data, int clients) {
         OperationIds ids = new OperationIds(clients);
         return new KvWorkload("put", connections, settings, data, (client, done) -> {
             PutRequest.Builder request = PutRequest.newBuilder().setPut(put(data));
@@ -49,7 +49,7 @@ final class KvWorkload implements Workload {
         });
     }
 
-    static Workload get(Connections connections, LoadSettings settings, Data data, boolean serializable) {
+    static Workload get(Connections connections, LoadSettings settings, DataGenerator data, boolean serializable) {
         String name = serializable ? "get-serializable" : "get";
         ReadOptions options = options(serializable);
         return new KvWorkload(
@@ -67,7 +67,7 @@ final class KvWorkload implements Workload {
                         done));
     }
 
-    static Workload range(Connections connections, LoadSettings settings, Data data) {
+    static Workload range(Connections connections, LoadSettings settings, DataGenerator data) {
         ReadOptions options = options(settings.serializable());
         return new KvWorkload(
                 "range of " + settings.limit() + (settings.serializable() ? " serializable" : ""),
@@ -87,7 +87,7 @@ final class KvWorkload implements Workload {
                         done));
     }
 
-    static Workload txn(Connections connections, LoadSettings settings, Data data) {
+    static Workload txn(Connections connections, LoadSettings settings, DataGenerator data) {
         return new KvWorkload(
                 "txn of " + settings.txnOps(),
                 connections,
@@ -122,7 +122,7 @@ final class KvWorkload implements Workload {
         return serializable ? SERIALIZABLE : ReadOptions.getDefaultInstance();
     }
 
-    private static Put put(Data data) {
+    private static Put put(DataGenerator data) {
         return Put.newBuilder().setKey(data.nextKey()).setValue(data.value()).build();
     }
 
@@ -130,7 +130,7 @@ final class KvWorkload implements Workload {
      * Builds a transaction with a comparison that always succeeds, and alternating puts and reads. The keys are
      * consecutive, because a transaction may not put a key twice.
      */
-    private static Txn mixed(Data data, LoadSettings settings) {
+    private static Txn mixed(DataGenerator data, LoadSettings settings) {
         long first = ThreadLocalRandom.current().nextLong(settings.keySpace());
         Txn.Builder txn = Txn.newBuilder()
                 .addCompares(Compare.newBuilder()

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The lock workload. Each client has a lease, and repeatedly locks and unlocks either its own lock or a contended one.
- * Each cycle counts as an operation, and each grant as an event ({@link HandOver}).
+ * Each cycle counts as an operation, and each grant as an event ({@link LockGrantTimer}).
  */
 final class LockWorkload implements Workload {
     private static final long TTL_MILLIS = 3_600_000;
@@ -22,14 +22,14 @@ final class LockWorkload implements Workload {
     private final Connections connections;
     private final int clients;
     private final boolean contended;
-    private final HandOver handOver;
+    private final LockGrantTimer handOver;
     private final List<Long> leases = new ArrayList<>();
 
-    LockWorkload(Connections connections, int clients, boolean contended, Timings timings) {
+    LockWorkload(Connections connections, int clients, boolean contended, LatencyRecorder timings) {
         this.connections = connections;
         this.clients = clients;
         this.contended = contended;
-        this.handOver = new HandOver(timings, contended);
+        this.handOver = new LockGrantTimer(timings, contended);
     }
 
     @Override
@@ -41,7 +41,7 @@ final class LockWorkload implements Workload {
     public void prepare() {
         List<CompletableFuture<LeaseGrantResponse>> granted = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
-            granted.add(connections.ask(
+            granted.add(connections.request(
                     client,
                     LeaseGrpc.getGrantMethod(),
                     LeaseGrantRequest.newBuilder().setTtlMs(TTL_MILLIS).build()));
@@ -54,7 +54,7 @@ final class LockWorkload implements Workload {
         return this::cycle;
     }
 
-    private void cycle(int client, Operation.Done done) {
+    private void cycle(int client, Operation.Callback done) {
         String name = contended ? "bench/one" : "bench/" + client;
         long askedNanos = System.nanoTime();
         connections.call(
@@ -67,14 +67,14 @@ final class LockWorkload implements Workload {
                         .setWaitMs(WAIT_MILLIS)
                         .build(),
                 held -> {
-                    handOver.held(askedNanos);
+                    handOver.granted(askedNanos);
                     unlock(client, name, held, done);
                 },
                 done);
     }
 
-    private void unlock(int client, String name, LockResponse held, Operation.Done done) {
-        handOver.givingBack();
+    private void unlock(int client, String name, LockResponse held, Operation.Callback done) {
+        handOver.releasing();
         connections.call(
                 client,
                 LocksGrpc.getUnlockMethod(),

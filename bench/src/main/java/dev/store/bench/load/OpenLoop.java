@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
  * An open-loop load generator: it starts operations at a fixed rate without waiting for earlier ones, as long as a
  * client is idle.
  */
-final class OpenLoop implements Loop {
+final class OpenLoop implements LoadLoop {
     /**
      * The minimum sleep of the pacer. Operations that become due meanwhile start together, each timed from its due
      * time.
@@ -15,12 +15,12 @@ final class OpenLoop implements Loop {
     private static final long SLEEP_NANOS = 50_000;
 
     private final Operation operation;
-    private final Plan plan;
-    private final Timings timings;
+    private final LoadPlan plan;
+    private final LatencyRecorder timings;
     private final AtomicInteger inFlight = new AtomicInteger();
     private volatile boolean stopped;
 
-    OpenLoop(Operation operation, Plan plan, Timings timings) {
+    OpenLoop(Operation operation, LoadPlan plan, LatencyRecorder timings) {
         this.operation = operation;
         this.plan = plan;
         this.timings = timings;
@@ -28,7 +28,7 @@ final class OpenLoop implements Loop {
 
     @Override
     public void start() {
-        Arrivals arrivals = new Arrivals(plan.rate(), plan.clients(), System.nanoTime());
+        ArrivalSchedule arrivals = new ArrivalSchedule(plan.rate(), plan.clients(), System.nanoTime());
         Thread pacer = new Thread(() -> pace(arrivals), "bench-pacer");
         pacer.setDaemon(true);
         pacer.start();
@@ -44,15 +44,15 @@ final class OpenLoop implements Loop {
         return inFlight.get();
     }
 
-    private void pace(Arrivals arrivals) {
+    private void pace(ArrivalSchedule arrivals) {
         while (!stopped) {
             startDue(arrivals);
             LockSupport.parkNanos(Math.max(SLEEP_NANOS, arrivals.nextDueNanos() - System.nanoTime()));
         }
     }
 
-    private void startDue(Arrivals arrivals) {
-        Arrivals.Due due = arrivals.take(System.nanoTime());
+    private void startDue(ArrivalSchedule arrivals) {
+        ArrivalSchedule.Due due = arrivals.take(System.nanoTime());
         while (due != null && !stopped) {
             inFlight.incrementAndGet();
             operation.start(due.client(), new Started(arrivals, due));
@@ -60,11 +60,11 @@ final class OpenLoop implements Loop {
         }
     }
 
-    private final class Started implements Operation.Done {
-        private final Arrivals arrivals;
-        private final Arrivals.Due due;
+    private final class Started implements Operation.Callback {
+        private final ArrivalSchedule arrivals;
+        private final ArrivalSchedule.Due due;
 
-        Started(Arrivals arrivals, Arrivals.Due due) {
+        Started(ArrivalSchedule arrivals, ArrivalSchedule.Due due) {
             this.arrivals = arrivals;
             this.due = due;
         }
@@ -83,7 +83,7 @@ final class OpenLoop implements Loop {
 
         private void ended() {
             inFlight.decrementAndGet();
-            arrivals.ended(due.client());
+            arrivals.release(due.client());
             // Start the operations that became due while every client was busy, without waiting for the pacer.
             startDue(arrivals);
         }

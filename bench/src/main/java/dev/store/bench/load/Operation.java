@@ -8,10 +8,10 @@ public interface Operation {
      *
      * @param client the number of the logical client, which has one operation in flight at a time
      */
-    void start(int client, Done done);
+    void start(int client, Callback done);
 
     /** Receives the outcome of an operation. */
-    interface Done {
+    interface Callback {
         void succeeded();
 
         /** Reports that the operation failed with this error code. */

@@ -36,14 +36,14 @@ public final class Preload {
     }
 
     /** Loads the keys through Store's own API. */
-    public static void run(Connections connections, Data data, long keys) {
+    public static void run(Connections connections, DataGenerator data, long keys) {
         run(keys, (first, last) -> {
             Txn.Builder txn = Txn.newBuilder();
             for (long i = first; i < last; i++) {
                 txn.addThen(TxnOp.newBuilder()
                         .setPut(Put.newBuilder().setKey(data.key(i)).setValue(data.value())));
             }
-            return connections.ask(
+            return connections.request(
                     (int) (first / PUTS % 1_000),
                     KVGrpc.getTxnMethod(),
                     TxnRequest.newBuilder().setTxn(txn).build());

@@ -45,7 +45,7 @@ public final class SequentialLoad {
     private static long time(Operation operation, int client) {
         CompletableFuture<Long> end = new CompletableFuture<>();
         long start = System.nanoTime();
-        operation.start(client, new Operation.Done() {
+        operation.start(client, new Operation.Callback() {
             @Override
             public void succeeded() {
                 end.complete(System.nanoTime());

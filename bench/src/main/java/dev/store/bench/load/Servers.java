@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Servers(List<Long> pids, @Nullable Path data) {
     /** Remote nodes, whose resource usage is not measured. */
-    public static final Servers ELSEWHERE = new Servers(List.of(), null);
+    public static final Servers REMOTE = new Servers(List.of(), null);
 
     public Servers {
         pids = List.copyOf(pids);

@@ -21,10 +21,10 @@ final class ServiceWatchWorkload implements Workload {
 
     private final Connections connections;
     private final int watchers;
-    private final Timings timings;
+    private final LatencyRecorder timings;
     private final Context.CancellableContext context = Context.current().withCancellation();
 
-    ServiceWatchWorkload(Connections connections, LoadSettings settings, Timings timings) {
+    ServiceWatchWorkload(Connections connections, LoadSettings settings, LatencyRecorder timings) {
         this.connections = connections;
         this.watchers = settings.watchers();
         this.timings = timings;
@@ -45,7 +45,7 @@ final class ServiceWatchWorkload implements Workload {
                 ClientCalls.asyncServerStreamingCall(
                         connections.of(i).newCall(DiscoveryGrpc.getWatchServicesMethod(), CallOptions.DEFAULT),
                         request,
-                        new Arrivals(complete));
+                        new ResponseObserver(complete));
             }
         });
         try {
@@ -76,10 +76,10 @@ final class ServiceWatchWorkload implements Workload {
         context.cancel(null);
     }
 
-    private final class Arrivals implements StreamObserver<WatchServicesResponse> {
+    private final class ResponseObserver implements StreamObserver<WatchServicesResponse> {
         private final CountDownLatch complete;
 
-        Arrivals(CountDownLatch complete) {
+        ResponseObserver(CountDownLatch complete) {
             this.complete = complete;
         }
 

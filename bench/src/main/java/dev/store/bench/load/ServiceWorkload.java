@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 abstract class ServiceWorkload implements Workload {
     private static final int SERVICES = 2_000;
     private static final int INSTANCES = 50_000;
-    private static final int BEATS = 1_000;
+    private static final int HEARTBEATS_PER_REQUEST = 1_000;
     private static final long LONG_TTL_MILLIS = 600_000;
-    private static final int UNDER_WAY = 256;
+    private static final int IN_FLIGHT = 256;
 
     final Connections connections;
 
@@ -50,18 +50,18 @@ abstract class ServiceWorkload implements Workload {
 
     /** Registers instances, with many requests in flight. */
     void registerAll(List<Instance> instances) {
-        Queue<CompletableFuture<RegisterResponse>> underWay = new ArrayDeque<>();
+        Queue<CompletableFuture<RegisterResponse>> inFlight = new ArrayDeque<>();
         int client = 0;
         for (Instance instance : instances) {
-            if (underWay.size() >= UNDER_WAY) {
-                underWay.remove().join();
+            if (inFlight.size() >= IN_FLIGHT) {
+                inFlight.remove().join();
             }
-            underWay.add(connections.ask(
+            inFlight.add(connections.request(
                     client++,
                     DiscoveryGrpc.getRegisterMethod(),
                     RegisterRequest.newBuilder().setInstance(instance).build()));
         }
-        underWay.forEach(CompletableFuture::join);
+        inFlight.forEach(CompletableFuture::join);
     }
 
     /**
@@ -152,7 +152,7 @@ abstract class ServiceWorkload implements Workload {
 
             @Override
             public String name() {
-                return "service-heartbeat, " + BEATS + " of " + INSTANCES + " instances per request";
+                return "service-heartbeat, " + HEARTBEATS_PER_REQUEST + " of " + INSTANCES + " instances per request";
             }
 
             @Override
@@ -164,7 +164,7 @@ abstract class ServiceWorkload implements Workload {
                             instance("service-" + i % SERVICES, i).setTtlMs(LONG_TTL_MILLIS);
                     all.add(instance.build());
                     message.addRefs(ref(instance));
-                    if (message.getRefsCount() == BEATS) {
+                    if (message.getRefsCount() == HEARTBEATS_PER_REQUEST) {
                         messages.add(message.build());
                         message = HeartbeatRequest.newBuilder();
                     }
@@ -173,11 +173,11 @@ abstract class ServiceWorkload implements Workload {
                 // An instance's first heartbeat is written to the log. Send it now, so that only the steady state is
                 // measured.
                 for (int i = 0; i < messages.size(); i++) {
-                    HeartbeatResponse answer = connections
-                            .ask(i, DiscoveryGrpc.getHeartbeatMethod(), messages.get(i))
+                    HeartbeatResponse response = connections
+                            .request(i, DiscoveryGrpc.getHeartbeatMethod(), messages.get(i))
                             .join();
-                    if (answer.getOutcomes(0) != HeartbeatOutcome.HEARTBEAT_OUTCOME_ALIVE) {
-                        throw new IllegalStateException("heartbeat: " + answer.getOutcomes(0) + " (expected: alive)");
+                    if (response.getOutcomes(0) != HeartbeatOutcome.HEARTBEAT_OUTCOME_ALIVE) {
+                        throw new IllegalStateException("heartbeat: " + response.getOutcomes(0) + " (expected: alive)");
                     }
                 }
             }

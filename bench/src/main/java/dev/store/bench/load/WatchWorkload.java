@@ -25,12 +25,12 @@ import java.util.concurrent.TimeUnit;
 final class WatchWorkload implements Workload {
     private final Connections connections;
     private final LoadSettings settings;
-    private final Data data;
-    private final Timings timings;
+    private final DataGenerator data;
+    private final LatencyRecorder timings;
     private final ByteString key;
     private final List<StreamObserver<WatchRequest>> streams = new ArrayList<>();
 
-    WatchWorkload(Connections connections, LoadSettings settings, Data data, Timings timings) {
+    WatchWorkload(Connections connections, LoadSettings settings, DataGenerator data, LatencyRecorder timings) {
         this.connections = connections;
         this.settings = settings;
         this.data = data;
@@ -81,7 +81,7 @@ final class WatchWorkload implements Workload {
 
     private void open(int number, int watches, CountDownLatch created) {
         StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(
-                connections.of(number).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT), new Arrivals(created));
+                connections.of(number).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT), new ResponseObserver(created));
         streams.add(requests);
         for (int i = 0; i < watches; i++) {
             requests.onNext(WatchRequest.newBuilder()
@@ -92,10 +92,10 @@ final class WatchWorkload implements Workload {
         }
     }
 
-    private final class Arrivals implements StreamObserver<WatchResponse> {
+    private final class ResponseObserver implements StreamObserver<WatchResponse> {
         private final CountDownLatch created;
 
-        Arrivals(CountDownLatch created) {
+        ResponseObserver(CountDownLatch created) {
             this.created = created;
         }
 
@@ -108,7 +108,7 @@ final class WatchWorkload implements Workload {
             } else if (response.getEventsCount() > 0) {
                 long now = System.nanoTime();
                 for (Event event : response.getEventsList()) {
-                    timings.event(now - Data.stamp(event.getEntry().getValue()));
+                    timings.event(now - DataGenerator.stamp(event.getEntry().getValue()));
                 }
             } else if (response.hasLagging()) {
                 timings.failed("WATCH_LAGGING");

@@ -33,9 +33,9 @@ public final class Workloads {
 
     /** Creates the workload with this name. */
     public static Workload named(
-            String name, Connections connections, LoadSettings settings, int clients, Driver driver) {
+            String name, Connections connections, LoadSettings settings, int clients, LoadDriver driver) {
         checkName(name);
-        Data data = new Data(settings);
+        DataGenerator data = new DataGenerator(settings);
         return switch (name) {
             case "put" -> KvWorkload.put(connections, settings, data, clients);
             case "get" -> KvWorkload.get(connections, settings, data, false);

@@ -20,7 +20,7 @@ interface InstanceLookup {
         ReadOptions own = ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                 .build();
-        return service -> node.ask(
+        return service -> node.request(
                                 0,
                                 DiscoveryGrpc.getResolveMethod(),
                                 ResolveRequest.newBuilder()
@@ -35,7 +35,7 @@ interface InstanceLookup {
     /** Uses an HTTP GET of the path {@code before + service + after}. */
     static InstanceLookup ofHttp(HttpClients node, String before, String after) {
         return service ->
-                node.ask(0, "GET", before + service + after, "").join().body().contains("10.0.0.1");
+                node.send(0, "GET", before + service + after, "").join().body().contains("10.0.0.1");
     }
 
     /** Uses a DNS query. */
@@ -43,7 +43,7 @@ interface InstanceLookup {
         Operation asked = service.operation();
         return name -> {
             CompletableFuture<Boolean> found = new CompletableFuture<>();
-            asked.start(0, new Operation.Done() {
+            asked.start(0, new Operation.Callback() {
                 @Override
                 public void succeeded() {
                     found.complete(true);

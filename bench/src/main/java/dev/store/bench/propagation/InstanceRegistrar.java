@@ -27,7 +27,7 @@ interface InstanceRegistrar {
                         .setAddress("10.0.0.1")
                         .addPorts(Port.newBuilder().setNumber(80))
                         .build();
-                node.ask(
+                node.request(
                                 0,
                                 DiscoveryGrpc.getRegisterMethod(),
                                 RegisterRequest.newBuilder()
@@ -43,7 +43,7 @@ interface InstanceRegistrar {
                         .setNode("host")
                         .setId(service)
                         .build();
-                node.ask(
+                node.request(
                                 0,
                                 DiscoveryGrpc.getDeregisterMethod(),
                                 DeregisterRequest.newBuilder().setRef(ref).build())
@@ -58,12 +58,12 @@ interface InstanceRegistrar {
             @Override
             public void register(String service) {
                 String form = "{\"Name\":\"" + service + "\",\"Address\":\"10.0.0.1\",\"Port\":80}";
-                check(node.ask(0, "PUT", "/v1/agent/service/register", form).join());
+                check(node.send(0, "PUT", "/v1/agent/service/register", form).join());
             }
 
             @Override
             public void remove(String service) {
-                check(node.ask(0, "PUT", "/v1/agent/service/deregister/" + service, "")
+                check(node.send(0, "PUT", "/v1/agent/service/deregister/" + service, "")
                         .join());
             }
         };
@@ -78,18 +78,18 @@ interface InstanceRegistrar {
                         "{\"instance\":{\"instanceId\":\"" + service + "\",\"hostName\":\"host\",\"app\":\"" + service
                                 + "\",\"ipAddr\":\"10.0.0.1\",\"status\":\"UP\",\"port\":{\"$\":80,\"@enabled\":\"true\"},"
                                 + "\"dataCenterInfo\":{\"name\":\"MyOwn\"}}}";
-                check(node.ask(0, "POST", "/eureka/apps/" + service, form).join());
+                check(node.send(0, "POST", "/eureka/apps/" + service, form).join());
             }
 
             @Override
             public void remove(String service) {
-                check(node.ask(0, "DELETE", "/eureka/apps/" + service + "/" + service, "")
+                check(node.send(0, "DELETE", "/eureka/apps/" + service + "/" + service, "")
                         .join());
             }
         };
     }
 
-    private static void check(HttpClients.Answer response) {
+    private static void check(HttpClients.Response response) {
         if (response.status() / 100 != 2) {
             throw new IllegalStateException("refused: " + response);
         }

@@ -2,9 +2,9 @@ package dev.store.bench.report;
 
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
+import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Plan;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
@@ -120,12 +120,12 @@ public final class Report {
     }
 
     private void load(LocalCluster cluster, Crowd crowd, List<String> workloads, LoadSettings settings) {
-        Driver driver = new Driver(new Servers(cluster.pids(), cluster.directory()), progress);
+        LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
         try (Connections open = new Connections(cluster.endpoints(), crowd.connections(), THREADS)) {
             for (String name : workloads) {
                 boolean cold = fresh && settings.load() == 0 && warmUp.compareTo(COLD) >= 0;
                 fresh = false;
-                Plan plan = new Plan(crowd.clients(), crowd.rate(), warmUp, measured, cold ? COLD : Duration.ZERO);
+                LoadPlan plan = new LoadPlan(crowd.clients(), crowd.rate(), warmUp, measured, cold ? COLD : Duration.ZERO);
                 try (Workload workload = Workloads.named(name, open, settings, crowd.clients(), driver)) {
                     for (Measurement measurement : driver.run(workload, plan)) {
                         measurements.add(named(

@@ -16,7 +16,7 @@ import dev.store.api.v1.RangeResponse;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Data;
+import dev.store.bench.load.DataGenerator;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Operation;
 import java.util.concurrent.ThreadLocalRandom;
@@ -37,7 +37,7 @@ final class StoreCalls {
 
     /** Reads as many consecutive keys as the limit. */
     Operation range(LoadSettings settings) {
-        Data data = new Data(settings);
+        DataGenerator data = new DataGenerator(settings);
         long starts = Math.max(1, settings.keySpace() - settings.limit());
         return (client, done) -> {
             long first = ThreadLocalRandom.current().nextLong(starts);
@@ -107,7 +107,7 @@ final class StoreCalls {
         };
     }
 
-    private void deregister(int client, Instance instance, Operation.Done done) {
+    private void deregister(int client, Instance instance, Operation.Callback done) {
         connections.call(
                 client,
                 DiscoveryGrpc.getDeregisterMethod(),

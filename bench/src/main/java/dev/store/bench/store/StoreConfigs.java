@@ -8,7 +8,7 @@ import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.bench.load.ConfigSubscriber;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.FanOutWorkload;
 import dev.store.bench.load.Operation;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.List;
 
 /** Publishes one configuration entry and subscribes to it, for the fan-out workload. */
-final class StoreConfigs implements FanOut.Wire {
+final class StoreConfigs implements FanOutWorkload.Protocol {
     private static final ConfigKey ENTRY =
             ConfigKey.newBuilder().setGroup("bench").setName("pushed").build();
 
@@ -28,16 +28,16 @@ final class StoreConfigs implements FanOut.Wire {
     }
 
     @Override
-    public void watch(int subscribers, FanOut.Arrivals arrivals) {
+    public void watch(int subscribers, FanOutWorkload.WatchListener arrivals) {
         ConfigSubscriber.Listener listener = new ConfigSubscriber.Listener() {
             @Override
-            public void inStep() {
+            public void snapshotComplete() {
                 arrivals.opened();
             }
 
             @Override
             public void next(ByteString content) {
-                arrivals.got(ByteString.copyFrom(Base64.getDecoder().decode(content.toByteArray())));
+                arrivals.received(ByteString.copyFrom(Base64.getDecoder().decode(content.toByteArray())));
             }
 
             @Override
@@ -51,7 +51,7 @@ final class StoreConfigs implements FanOut.Wire {
     }
 
     @Override
-    public void put(int client, ByteString value, Operation.Done done) {
+    public void put(int client, ByteString value, Operation.Callback done) {
         connections.call(
                 client,
                 ConfigGrpc.getPublishMethod(),

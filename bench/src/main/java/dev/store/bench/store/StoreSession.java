@@ -8,12 +8,12 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.Data;
-import dev.store.bench.load.Driver;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.DataGenerator;
+import dev.store.bench.load.FanOutWorkload;
+import dev.store.bench.load.IdleWatchesWorkload;
+import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Preload;
-import dev.store.bench.load.WhileWatched;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
 import dev.store.bench.work.Job;
@@ -37,7 +37,7 @@ public final class StoreSession implements Session {
     }
 
     @Override
-    public Optional<Workload> workload(Job job, LoadSettings settings, Driver driver) {
+    public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
         String name = job.work().label();
         StoreCalls calls = new StoreCalls(connections);
         return switch (job.work()) {
@@ -53,18 +53,18 @@ public final class StoreSession implements Session {
             case REGISTER -> Optional.of(Workload.of(name, calls.register()));
             case LEASE_GRANT -> Optional.of(Workload.of(name, calls.grant()));
             case WATCH, WATCH_DELAY ->
-                Optional.of(new FanOut(
+                Optional.of(new FanOutWorkload(
                         new StoreWatches(connections, settings.watchersPerStream()),
                         settings,
                         job.clients(),
                         driver.timings()));
             case CONFIG_PUSH ->
-                Optional.of(new FanOut(new StoreConfigs(connections), settings, job.clients(), driver.timings()));
+                Optional.of(new FanOutWorkload(new StoreConfigs(connections), settings, job.clients(), driver.timings()));
             case WATCH_CREATE -> Optional.of(StoreWatches.cycles(name, connections, job.clients()));
             case PUT_IDLE_WATCHES ->
-                Optional.of(new WhileWatched(
+                Optional.of(new IdleWatchesWorkload(
                         Workloads.named("put", connections, settings, job.clients(), driver),
-                        new FanOut(
+                        new FanOutWorkload(
                                 new StoreWatches(connections, settings.watchersPerStream()),
                                 settings,
                                 job.clients(),
@@ -78,18 +78,18 @@ public final class StoreSession implements Session {
         };
     }
 
-    private Optional<Workload> named(String name, Job job, LoadSettings settings, Driver driver) {
+    private Optional<Workload> named(String name, Job job, LoadSettings settings, LoadDriver driver) {
         return Optional.of(Workloads.named(name, connections, settings, job.clients(), driver));
     }
 
     @Override
     public void preload(LoadSettings settings) {
-        Preload.run(connections, new Data(settings), settings.keySpace());
+        Preload.run(connections, new DataGenerator(settings), settings.keySpace());
     }
 
     @Override
     public CompletableFuture<?> put(int connection, Duration patience) {
-        return connections.ask(
+        return connections.request(
                 connection,
                 KVGrpc.getPutMethod(),
                 PutRequest.newBuilder()
@@ -100,7 +100,7 @@ public final class StoreSession implements Session {
 
     @Override
     public CompletableFuture<?> read(int connection, Duration patience) {
-        return connections.ask(
+        return connections.request(
                 connection,
                 KVGrpc.getGetMethod(),
                 GetRequest.newBuilder().setKey(PROBE).setRead(SERIALIZABLE).build(),

@@ -13,9 +13,9 @@ import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.Failures;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.FanOutWorkload;
 import dev.store.bench.load.Operation;
-import dev.store.bench.load.WatchCycles;
+import dev.store.bench.load.WatchCycleWorkload;
 import dev.store.bench.load.Workload;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Opens Store watches of one key, with a configurable number of watches per stream. */
-final class StoreWatches implements FanOut.Wire {
+final class StoreWatches implements FanOutWorkload.Protocol {
     private final Connections connections;
     private final int watchesPerStream;
     private final List<StreamObserver<WatchRequest>> streams = new ArrayList<>();
@@ -36,11 +36,11 @@ final class StoreWatches implements FanOut.Wire {
 
     /** Returns a workload in which each client repeatedly creates and cancels a watch of its own key. */
     static Workload cycles(String name, Connections connections, int clients) {
-        return new WatchCycles<>(
+        return new WatchCycleWorkload<>(
                 name,
                 connections,
                 clients,
-                new WatchCycles.Protocol<>(
+                new WatchCycleWorkload.Protocol<>(
                         WatchGrpc.getWatchMethod(),
                         client -> WatchRequest.newBuilder()
                                 .setCreate(WatchCreate.newBuilder()
@@ -56,7 +56,7 @@ final class StoreWatches implements FanOut.Wire {
     }
 
     @Override
-    public void watch(int watchers, FanOut.Arrivals arrivals) {
+    public void watch(int watchers, FanOutWorkload.WatchListener arrivals) {
         for (int left = watchers; left > 0; left -= watchesPerStream) {
             StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(
                     connections.of(streams.size()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT),
@@ -66,19 +66,19 @@ final class StoreWatches implements FanOut.Wire {
                 requests.onNext(WatchRequest.newBuilder()
                         .setCreate(WatchCreate.newBuilder()
                                 .setWatchId(i)
-                                .setKeys(KeySelector.newBuilder().setKey(FanOut.KEY)))
+                                .setKeys(KeySelector.newBuilder().setKey(FanOutWorkload.KEY)))
                         .build());
             }
         }
     }
 
     @Override
-    public void put(int client, ByteString value, Operation.Done done) {
+    public void put(int client, ByteString value, Operation.Callback done) {
         connections.call(
                 client,
                 KVGrpc.getPutMethod(),
                 PutRequest.newBuilder()
-                        .setPut(Put.newBuilder().setKey(FanOut.KEY).setValue(value))
+                        .setPut(Put.newBuilder().setKey(FanOutWorkload.KEY).setValue(value))
                         .build(),
                 done);
     }
@@ -89,9 +89,9 @@ final class StoreWatches implements FanOut.Wire {
     }
 
     private static final class Answers implements StreamObserver<WatchResponse> {
-        private final FanOut.Arrivals arrivals;
+        private final FanOutWorkload.WatchListener arrivals;
 
-        Answers(FanOut.Arrivals arrivals) {
+        Answers(FanOutWorkload.WatchListener arrivals) {
             this.arrivals = arrivals;
         }
 
@@ -103,7 +103,7 @@ final class StoreWatches implements FanOut.Wire {
                 arrivals.failed(response.getCanceled().getReason());
             }
             for (Event event : response.getEventsList()) {
-                arrivals.got(event.getEntry().getValue());
+                arrivals.received(event.getEntry().getValue());
             }
         }
 

@@ -1,6 +1,6 @@
 package dev.store.bench.work;
 
-import dev.store.bench.load.Driver;
+import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Workload;
 import java.time.Duration;
@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** The load generator's connections to one system, and that system's implementation of each workload. */
 public interface Session extends AutoCloseable {
     /** Returns the workload for a job, or empty if the system has no equivalent. */
-    Optional<Workload> workload(Job job, LoadSettings settings, Driver driver);
+    Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver);
 
     /** Puts all keys of the settings' key space. */
     void preload(LoadSettings settings);

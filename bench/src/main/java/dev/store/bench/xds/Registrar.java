@@ -47,7 +47,7 @@ public final class Registrar {
 
     /** Registers an endpoint, or changes its port. */
     CompletableFuture<?> register(String service, int endpoint, int port) {
-        return writers.ask(
+        return writers.request(
                 endpoint,
                 DiscoveryGrpc.getRegisterMethod(),
                 RegisterRequest.newBuilder()
@@ -66,7 +66,7 @@ public final class Registrar {
     long put() {
         long start = System.nanoTime();
         ByteString key = ByteString.copyFromUtf8("bench");
-        var unused = writers.ask(
+        var unused = writers.request(
                         0,
                         KVGrpc.getPutMethod(),
                         PutRequest.newBuilder()

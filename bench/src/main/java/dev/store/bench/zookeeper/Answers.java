@@ -18,7 +18,7 @@ final class Answers {
     }
 
     /** Completes an operation with the result of its last request. */
-    static void tell(int code, Operation.Done done) {
+    static void tell(int code, Operation.Callback done) {
         if (isOk(code)) {
             done.succeeded();
         } else {

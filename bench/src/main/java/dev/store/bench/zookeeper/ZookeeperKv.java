@@ -1,6 +1,6 @@
 package dev.store.bench.zookeeper;
 
-import dev.store.bench.load.Data;
+import dev.store.bench.load.DataGenerator;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Operation;
 import dev.store.bench.load.Preload;
@@ -19,12 +19,12 @@ import org.apache.zookeeper.ZooKeeper;
 final class ZookeeperKv {
     private final Handles handles;
     private final LoadSettings settings;
-    private final Data data;
+    private final DataGenerator data;
 
     ZookeeperKv(Handles handles, LoadSettings settings) {
         this.handles = handles;
         this.settings = settings;
-        this.data = new Data(settings);
+        this.data = new DataGenerator(settings);
     }
 
     /** Returns a workload that sets the data of znodes. It first creates them if they do not exist. */

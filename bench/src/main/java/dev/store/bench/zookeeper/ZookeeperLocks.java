@@ -1,8 +1,8 @@
 package dev.store.bench.zookeeper;
 
-import dev.store.bench.load.HandOver;
+import dev.store.bench.load.LatencyRecorder;
+import dev.store.bench.load.LockGrantTimer;
 import dev.store.bench.load.Operation;
-import dev.store.bench.load.Timings;
 import dev.store.bench.load.Workload;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
@@ -19,13 +19,13 @@ final class ZookeeperLocks implements Workload {
     private final Handles handles;
     private final int clients;
     private final boolean contended;
-    private final HandOver handOver;
+    private final LockGrantTimer handOver;
 
-    ZookeeperLocks(Handles handles, int clients, boolean contended, Timings timings) {
+    ZookeeperLocks(Handles handles, int clients, boolean contended, LatencyRecorder timings) {
         this.handles = handles;
         this.clients = clients;
         this.contended = contended;
-        this.handOver = new HandOver(timings, contended);
+        this.handOver = new LockGrantTimer(timings, contended);
     }
 
     @Override
@@ -69,9 +69,9 @@ final class ZookeeperLocks implements Workload {
         private final ZooKeeper handle;
         private final String parent;
         private final long askedNanos;
-        private final Operation.Done done;
+        private final Operation.Callback done;
 
-        Attempt(ZooKeeper handle, String parent, long askedNanos, Operation.Done done) {
+        Attempt(ZooKeeper handle, String parent, long askedNanos, Operation.Callback done) {
             this.handle = handle;
             this.parent = parent;
             this.askedNanos = askedNanos;
@@ -115,8 +115,8 @@ final class ZookeeperLocks implements Workload {
                     .max(String::compareTo)
                     .orElse("");
             if (before.isEmpty()) {
-                handOver.held(askedNanos);
-                handOver.givingBack();
+                handOver.granted(askedNanos);
+                handOver.releasing();
                 handle.delete(own, -1, (code, path, context) -> Answers.tell(code, done), null);
                 return;
             }

@@ -1,7 +1,7 @@
 package dev.store.bench.zookeeper;
 
-import dev.store.bench.load.Driver;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.FanOutWorkload;
+import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Operation;
 import dev.store.bench.load.Workload;
@@ -31,7 +31,7 @@ public final class ZookeeperSession implements Session {
     }
 
     @Override
-    public Optional<Workload> workload(Job job, LoadSettings settings, Driver driver) {
+    public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
         handles.awaitConnected();
         String name = job.work().label();
         ZookeeperKv keys = new ZookeeperKv(handles, settings);
@@ -56,16 +56,16 @@ public final class ZookeeperSession implements Session {
         };
     }
 
-    private Optional<Workload> watch(Job job, LoadSettings settings, Driver driver) {
+    private Optional<Workload> watch(Job job, LoadSettings settings, LoadDriver driver) {
         if (job.count() > ZookeeperWatches.MOST) {
             return Optional.empty();
         }
-        return Optional.of(new FanOut(
+        return Optional.of(new FanOutWorkload(
                 new ZookeeperWatches(endpoints, handles, job.clients()), settings, job.clients(), driver.timings()));
     }
 
     /** Creates and deletes an ephemeral znode. */
-    private void register(int client, Operation.Done done) {
+    private void register(int client, Operation.Callback done) {
         handles.of(client)
                 .create(
                         "/instance-" + client,
@@ -122,7 +122,7 @@ public final class ZookeeperSession implements Session {
         handles.close();
     }
 
-    private static final class Outcome implements Operation.Done {
+    private static final class Outcome implements Operation.Callback {
         private final CompletableFuture<Boolean> future;
 
         Outcome(Duration patience) {

@@ -14,7 +14,7 @@ final class ZookeeperWatchCycles {
         this.handles = handles;
     }
 
-    void cycle(int client, Operation.Done done) {
+    void cycle(int client, Operation.Callback done) {
         String path = "/cycle-" + client;
         handles.of(client)
                 .addWatch(
@@ -31,7 +31,7 @@ final class ZookeeperWatchCycles {
                         null);
     }
 
-    private void remove(int client, String path, Operation.Done done) {
+    private void remove(int client, String path, Operation.Callback done) {
         handles.of(client)
                 .removeWatches(
                         path,

@@ -1,7 +1,7 @@
 package dev.store.bench.zookeeper;
 
 import com.google.protobuf.ByteString;
-import dev.store.bench.load.FanOut;
+import dev.store.bench.load.FanOutWorkload;
 import dev.store.bench.load.Operation;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * notifies a session only once per change. An event carries only a path, so each writer has its own znode below the
  * watched one.
  */
-final class ZookeeperWatches implements FanOut.Wire {
+final class ZookeeperWatches implements FanOutWorkload.Protocol {
     /** The maximum number of watchers, because each session uses two client threads. */
     static final int MOST = 1_000;
 
@@ -37,14 +37,14 @@ final class ZookeeperWatches implements FanOut.Wire {
     }
 
     @Override
-    public void watch(int count, FanOut.Arrivals arrivals) {
+    public void watch(int count, FanOutWorkload.WatchListener arrivals) {
         createNodes();
         Handles sessions = new Handles(endpoints, count);
         watchers = sessions;
         sessions.awaitConnected();
         Watcher watcher = event -> {
             if (event.getType() == Watcher.Event.EventType.NodeDataChanged) {
-                arrivals.told(Integer.parseInt(event.getPath().substring(PARENT.length() + 1)));
+                arrivals.notified(Integer.parseInt(event.getPath().substring(PARENT.length() + 1)));
             } else if (event.getType() == Watcher.Event.EventType.None
                     && event.getState() == Watcher.Event.KeeperState.Disconnected) {
                 arrivals.failed("DISCONNECTED");
@@ -67,7 +67,7 @@ final class ZookeeperWatches implements FanOut.Wire {
     }
 
     @Override
-    public void put(int client, ByteString value, Operation.Done done) {
+    public void put(int client, ByteString value, Operation.Callback done) {
         putters.of(client)
                 .setData(
                         path(client),

@@ -19,16 +19,16 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(20)
 class LoopsTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Timings timings = new Timings();
+    private final LatencyRecorder timings = new LatencyRecorder();
 
     @AfterEach
-    void endTimer() {
+    void stopTimer() {
         timer.shutdownNow();
     }
 
     @Test
     void clientOfAClosedLoopHasOneOperationAtATime() {
-        Deque<Operation.Done> running = new ArrayDeque<>();
+        Deque<Operation.Callback> running = new ArrayDeque<>();
         List<Integer> clients = new ArrayList<>();
         ClosedLoop loop = new ClosedLoop(
                 (client, done) -> {
@@ -48,7 +48,7 @@ class LoopsTest {
 
         assertThat(clients).hasSize(4);
         assertThat(loop.inFlight()).isEqualTo(2);
-        assertThat(timings.cut().operations().getTotalCount()).isEqualTo(2);
+        assertThat(timings.nextInterval().operations().getTotalCount()).isEqualTo(2);
     }
 
     @Test
@@ -68,16 +68,16 @@ class LoopsTest {
         loop.start();
 
         assertThat(starts.await(10, TimeUnit.SECONDS)).isTrue();
-        Timings.Stretch stretch = timings.cut();
+        LatencyRecorder.Interval stretch = timings.nextInterval();
         assertThat(stretch.errors()).containsExactly(java.util.Map.entry("NO_LEADER", 2L));
         assertThat(stretch.operations().getTotalCount()).isZero();
-        assertThat(timings.cut().errors()).isEmpty();
+        assertThat(timings.nextInterval().errors()).isEmpty();
     }
 
     @Test
-    void openLoopStartsOperationsThoughNoneIsAnswered() throws InterruptedException {
+    void openLoopStartsOperationsWithoutResponses() throws InterruptedException {
         CountDownLatch starts = new CountDownLatch(5);
-        Plan plan = new Plan(5, 10_000, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
+        LoadPlan plan = new LoadPlan(5, 10_000, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
         OpenLoop loop = new OpenLoop((client, done) -> starts.countDown(), plan, timings);
 
         loop.start();

@@ -7,20 +7,20 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
 /** Tests the generated keys and values. */
-class DataTest {
+class DataGeneratorTest {
     @Test
     void keysHaveTheirSizeAndTheOrderOfTheirNumbers() {
-        Data data = new Data(settings(1_000, 8, 256));
+        DataGenerator data = new DataGenerator(settings(1_000, 8, 256));
 
         assertThat(data.key(255).size()).isEqualTo(8);
         assertThat(ByteString.unsignedLexicographicalComparator().compare(data.key(255), data.key(256)))
                 .isNegative();
-        assertThat(new Data(settings(200, 1, 0)).key(199)).isEqualTo(ByteString.copyFrom(new byte[] {(byte) 199}));
+        assertThat(new DataGenerator(settings(200, 1, 0)).key(199)).isEqualTo(ByteString.copyFrom(new byte[] {(byte) 199}));
     }
 
     @Test
     void sequentialKeysStartAgainAtTheEndOfTheKeySpace() {
-        Data data = new Data(settings(2, 8, 0));
+        DataGenerator data = new DataGenerator(settings(2, 8, 0));
 
         assertThat(data.nextKey()).isEqualTo(data.key(0));
         assertThat(data.nextKey()).isEqualTo(data.key(1));
@@ -28,11 +28,11 @@ class DataTest {
     }
 
     @Test
-    void valueTellsWhenItsPutBegan() {
-        ByteString value = new Data(settings(10, 8, 256)).stampedValue(-42);
+    void valueContainsTheStartTimeOfItsPut() {
+        ByteString value = new DataGenerator(settings(10, 8, 256)).stampedValue(-42);
 
         assertThat(value.size()).isEqualTo(256);
-        assertThat(Data.stamp(value)).isEqualTo(-42);
+        assertThat(DataGenerator.stamp(value)).isEqualTo(-42);
     }
 
     @Test

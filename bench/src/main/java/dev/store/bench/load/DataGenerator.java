@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Generates the keys and values of a run. Thread-safe. */
-public final class Data {
+public final class DataGenerator {
     /**
      * The number of distinct random values. It is large enough that a storage block does not repeat one value and
      * compress well.
@@ -21,7 +21,7 @@ public final class Data {
     private final AtomicLong next = new AtomicLong();
 
     /** Creates a generator for the sizes in the settings. */
-    public Data(LoadSettings settings) {
+    public DataGenerator(LoadSettings settings) {
         this.settings = settings;
         Random random = new Random(42);
         for (int i = 0; i < VALUES; i++) {

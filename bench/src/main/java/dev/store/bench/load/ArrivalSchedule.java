@@ -10,13 +10,13 @@ import java.util.Deque;
  * would get fewer requests exactly while it is slow, and the stall would hardly show in the percentiles (coordinated
  * omission).
  */
-final class Arrivals {
+final class ArrivalSchedule {
     private final double nanosBetween;
     private final long startNanos;
     private final Deque<Integer> idle = new ArrayDeque<>();
     private long taken;
 
-    Arrivals(double perSecond, int clients, long startNanos) {
+    ArrivalSchedule(double perSecond, int clients, long startNanos) {
         this.nanosBetween = 1e9 / perSecond;
         this.startNanos = startNanos;
         for (int i = 0; i < clients; i++) {
@@ -38,7 +38,7 @@ final class Arrivals {
     }
 
     /** Marks a client as idle again. */
-    synchronized void ended(int client) {
+    synchronized void release(int client) {
         idle.add(client);
     }
 

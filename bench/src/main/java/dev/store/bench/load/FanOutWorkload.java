@@ -16,36 +16,36 @@ import org.jspecify.annotations.Nullable;
  * <p>A put completes when it is acknowledged and every watcher has received its event, so no system gets more writes
  * than it can deliver. Each event is timed from the start of its put.
  */
-public final class FanOut implements Workload {
+public final class FanOutWorkload implements Workload {
     /** The watched key. No other workload writes it. */
     public static final ByteString KEY = ByteString.copyFromUtf8("watched");
 
     private static final long OPENING_SECONDS = 120;
 
-    private final Wire wire;
+    private final Protocol protocol;
     private final int watchers;
     private final int valueBytes;
-    private final Timings timings;
+    private final LatencyRecorder timings;
     private final AtomicReferenceArray<@Nullable Pending> pending;
-    private final Arrivals arrivals;
+    private final WatchListener arrivals;
 
     /** Creates a workload with the settings' number of watchers, and {@code clients} writers. */
-    public FanOut(Wire wire, LoadSettings settings, int clients, Timings timings) {
-        this.wire = wire;
+    public FanOutWorkload(Protocol protocol, LoadSettings settings, int clients, LatencyRecorder timings) {
+        this.protocol = protocol;
         this.watchers = settings.watchers();
         this.valueBytes = Math.max(Long.BYTES + Integer.BYTES, settings.valueBytes());
         this.timings = timings;
         this.pending = new AtomicReferenceArray<>(clients);
-        this.arrivals = new Arrivals();
+        this.arrivals = new WatchListener();
     }
 
     /** The watch and put operations of one system. */
-    public interface Wire {
+    public interface Protocol {
         /** Opens the watches, and reports each confirmation and each event to the listener. */
-        void watch(int watchers, Arrivals arrivals);
+        void watch(int watchers, WatchListener arrivals);
 
         /** Puts a value for a client. */
-        void put(int client, ByteString value, Operation.Done done);
+        void put(int client, ByteString value, Operation.Callback done);
 
         /** Closes the watches. */
         void close();
@@ -58,7 +58,7 @@ public final class FanOut implements Workload {
 
     @Override
     public void prepare() {
-        wire.watch(watchers, arrivals);
+        protocol.watch(watchers, arrivals);
         try {
             arrivals.allOpen.get(OPENING_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
@@ -80,18 +80,18 @@ public final class FanOut implements Workload {
 
     @Override
     public void close() {
-        wire.close();
+        protocol.close();
     }
 
-    private void put(int client, Operation.Done done) {
+    private void put(int client, Operation.Callback done) {
         Pending mine = new Pending(System.nanoTime(), new AtomicInteger(watchers + 1), done);
         pending.set(client, mine);
         byte[] value = new byte[valueBytes];
         ByteBuffer.wrap(value).putLong(mine.startNanos()).putInt(client);
-        wire.put(client, ByteString.copyFrom(value), new Operation.Done() {
+        protocol.put(client, ByteString.copyFrom(value), new Operation.Callback() {
             @Override
             public void succeeded() {
-                mine.oneLess();
+                mine.countDown();
             }
 
             @Override
@@ -104,11 +104,11 @@ public final class FanOut implements Workload {
     }
 
     /** Receives the confirmations, events and failures of the watchers. */
-    public final class Arrivals {
+    public final class WatchListener {
         private final AtomicInteger open = new AtomicInteger();
         private final CompletableFuture<Void> allOpen = new CompletableFuture<>();
 
-        private Arrivals() {}
+        private WatchListener() {}
 
         /** Called when the server has confirmed a watch. */
         public void opened() {
@@ -118,22 +118,22 @@ public final class FanOut implements Workload {
         }
 
         /** Called when a watcher has received a value. */
-        public void got(ByteString value) {
+        public void received(ByteString value) {
             ByteBuffer bytes = value.asReadOnlyByteBuffer();
             long startNanos = bytes.getLong();
             Pending waiting = pending.get(bytes.getInt());
             timings.event(System.nanoTime() - startNanos);
             if (waiting != null && waiting.startNanos() == startNanos) {
-                waiting.oneLess();
+                waiting.countDown();
             }
         }
 
         /** Called when a watcher has received a notification, without a value, that the client's key has changed. */
-        public void told(int client) {
+        public void notified(int client) {
             Pending waiting = pending.get(client);
             if (waiting != null) {
                 timings.event(System.nanoTime() - waiting.startNanos());
-                waiting.oneLess();
+                waiting.countDown();
             }
         }
 
@@ -146,8 +146,8 @@ public final class FanOut implements Workload {
     }
 
     /** A put that waits for its acknowledgement and its events. */
-    private record Pending(long startNanos, AtomicInteger left, Operation.Done done) {
-        void oneLess() {
+    private record Pending(long startNanos, AtomicInteger left, Operation.Callback done) {
+        void countDown() {
             if (left.decrementAndGet() == 0) {
                 done.succeeded();
             }

@@ -11,22 +11,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a {@link Workload} according to a {@link Plan}, and measures it. */
-public final class Driver {
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(10);
+/** Runs a {@link Workload} according to a {@link LoadPlan}, and measures it. */
+public final class LoadDriver {
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final Servers servers;
-    private final Timings timings = new Timings();
+    private final LatencyRecorder timings = new LatencyRecorder();
     private final PrintStream progress;
 
     /** Creates a driver that reports its progress to a stream. */
-    public Driver(Servers servers, PrintStream progress) {
+    public LoadDriver(Servers servers, PrintStream progress) {
         this.servers = servers;
         this.progress = progress;
     }
 
     /** Returns the recorder, so that workloads can record the latency of their events. */
-    public Timings timings() {
+    public LatencyRecorder timings() {
         return timings;
     }
 
@@ -34,12 +34,12 @@ public final class Driver {
      * Prepares and runs the workload. Returns the measurement of the cold interval, if the plan has one, and of the
      * warm interval.
      */
-    public List<Measurement> run(Workload workload, Plan plan) {
+    public List<Measurement> run(Workload workload, LoadPlan plan) {
         return run(workload, plan, () -> {});
     }
 
-    /** Like {@link #run(Workload, Plan)}, with an action between the warm-up and the measurement. */
-    public List<Measurement> run(Workload workload, Plan plan, Runnable afterWarmUp) {
+    /** Like {@link #run(Workload, LoadPlan)}, with an action between the warm-up and the measurement. */
+    public List<Measurement> run(Workload workload, LoadPlan plan, Runnable afterWarmUp) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "bench-timer");
             thread.setDaemon(true);
@@ -48,11 +48,11 @@ public final class Driver {
         try {
             workload.prepare();
             Operation operation = workload.operation();
-            Loop loop = plan.rate() > 0
+            LoadLoop loop = plan.rate() > 0
                     ? new OpenLoop(operation, plan, timings)
                     : new ClosedLoop(operation, plan.clients(), timings, timer);
             List<Measurement> measurements = new ArrayList<>();
-            timings.cut();
+            timings.nextInterval();
             loop.start();
             if (!plan.cold().isZero()) {
                 measurements.add(measure(workload.name(), "cold", plan.cold()));
@@ -61,7 +61,7 @@ public final class Driver {
             afterWarmUp.run();
             measurements.add(measure(workload.name(), "warm", plan.measured()));
             loop.stop();
-            awaitAnswers(workload.name(), loop);
+            drain(workload.name(), loop);
             return measurements;
         } finally {
             timer.shutdownNow();
@@ -69,33 +69,33 @@ public final class Driver {
     }
 
     private Measurement measure(String name, String phase, Duration length) {
-        timings.cut();
+        timings.nextInterval();
         ProcessStats serverBefore = ProcessStats.of(servers.pids());
         long diskBefore = servers.diskBytes();
         ProcessStats clientBefore = ProcessStats.ofSelf();
         long start = System.nanoTime();
         pause(length);
-        Timings.Stretch stretch = timings.cut();
+        LatencyRecorder.Interval interval = timings.nextInterval();
         // On a busy machine, one operation on a cold node may outlast the interval. Extend it to report a low rate
         // instead of zero.
-        while (stretch.isEmpty() && System.nanoTime() - start < LAST_ANSWERS.toNanos()) {
+        while (interval.isEmpty() && System.nanoTime() - start < DRAIN_TIMEOUT.toNanos()) {
             pause(length);
-            Timings.Stretch more = timings.cut();
-            more.events().add(stretch.events());
-            stretch = more;
+            LatencyRecorder.Interval more = timings.nextInterval();
+            more.events().add(interval.events());
+            interval = more;
         }
         double seconds = (System.nanoTime() - start) / 1e9;
         Measurement measurement = new Measurement(
                 name,
                 phase,
                 seconds,
-                Latency.of(stretch.operations()),
-                stretch.events().getTotalCount(),
-                Latency.of(stretch.events()),
+                Latency.of(interval.operations()),
+                interval.events().getTotalCount(),
+                Latency.of(interval.events()),
                 ProcessStats.of(servers.pids()).since(serverBefore),
                 ProcessStats.ofSelf().since(clientBefore),
                 servers.diskBytes() - diskBefore,
-                stretch.errors());
+                interval.errors());
         progress.printf(
                 "bench: %s (%s): %.0f/s, p50 %.2f ms, p99 %.2f ms%n",
                 name,
@@ -106,15 +106,15 @@ public final class Driver {
         return measurement;
     }
 
-    private void awaitAnswers(String name, Loop loop) {
-        long deadline = System.nanoTime() + LAST_ANSWERS.toNanos();
+    private void drain(String name, LoadLoop loop) {
+        long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
         while (loop.inFlight() > 0 && System.nanoTime() < deadline) {
             pause(Duration.ofMillis(5));
         }
         if (loop.inFlight() > 0) {
             progress.printf(
                     "bench: %s: %d operations have no response after %d s%n",
-                    name, loop.inFlight(), LAST_ANSWERS.toSeconds());
+                    name, loop.inFlight(), DRAIN_TIMEOUT.toSeconds());
         }
     }
 

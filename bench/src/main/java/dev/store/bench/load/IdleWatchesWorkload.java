@@ -1,12 +1,12 @@
 package dev.store.bench.load;
 
 /** Runs a workload while idle watches of an unrelated key are open. */
-public final class WhileWatched implements Workload {
+public final class IdleWatchesWorkload implements Workload {
     private final Workload load;
-    private final FanOut watches;
+    private final FanOutWorkload watches;
 
     /** Combines a workload with watches that are only opened, and never get an event. */
-    public WhileWatched(Workload load, FanOut watches) {
+    public IdleWatchesWorkload(Workload load, FanOutWorkload watches) {
         this.load = load;
         this.watches = watches;
     }

@@ -9,16 +9,16 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Records latencies and errors, and splits them into measurement intervals while the load continues. */
-public final class Timings {
-    private static final long LONGEST_NANOS = 120_000_000_000L;
+public final class LatencyRecorder {
+    private static final long MAX_NANOS = 120_000_000_000L;
     private static final int DIGITS = 3;
 
-    private final Recorder operations = new Recorder(1, LONGEST_NANOS, DIGITS);
-    private final Recorder events = new Recorder(1, LONGEST_NANOS, DIGITS);
+    private final Recorder operations = new Recorder(1, MAX_NANOS, DIGITS);
+    private final Recorder events = new Recorder(1, MAX_NANOS, DIGITS);
     private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
 
     void succeeded(long nanos) {
-        operations.recordValue(within(nanos));
+        operations.recordValue(clamp(nanos));
     }
 
     /** Counts a failed operation, watch or subscription. */
@@ -28,11 +28,11 @@ public final class Timings {
 
     /** Records the time from the start of a put to the arrival of its event. */
     public void event(long nanos) {
-        events.recordValue(within(nanos));
+        events.recordValue(clamp(nanos));
     }
 
     /** Returns the values recorded since the previous call, and starts a new interval. */
-    Stretch cut() {
+    Interval nextInterval() {
         SortedMap<String, Long> failed = new TreeMap<>();
         errors.forEach((code, count) -> {
             long sum = count.sumThenReset();
@@ -40,11 +40,11 @@ public final class Timings {
                 failed.put(code, sum);
             }
         });
-        return new Stretch(operations.getIntervalHistogram(), events.getIntervalHistogram(), failed);
+        return new Interval(operations.getIntervalHistogram(), events.getIntervalHistogram(), failed);
     }
 
-    private static long within(long nanos) {
-        return Math.max(1, Math.min(nanos, LONGEST_NANOS));
+    private static long clamp(long nanos) {
+        return Math.max(1, Math.min(nanos, MAX_NANOS));
     }
 
     /**
@@ -54,7 +54,7 @@ public final class Timings {
      * @param events the delays of events, in nanoseconds
      * @param errors the number of failed operations by error code
      */
-    record Stretch(Histogram operations, Histogram events, SortedMap<String, Long> errors) {
+    record Interval(Histogram operations, Histogram events, SortedMap<String, Long> errors) {
         /** Returns whether no operation succeeded or failed in the interval. */
         boolean isEmpty() {
             return operations.getTotalCount() == 0 && errors.isEmpty();

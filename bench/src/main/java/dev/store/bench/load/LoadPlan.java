@@ -12,8 +12,8 @@ import java.time.Duration;
  * @param measured the length of the measurement interval
  * @param cold the part of the warm-up that is reported as the cold start
  */
-public record Plan(int clients, double rate, Duration warmUp, Duration measured, Duration cold) {
-    public Plan {
+public record LoadPlan(int clients, double rate, Duration warmUp, Duration measured, Duration cold) {
+    public LoadPlan {
         if (clients < 1) {
             throw new IllegalArgumentException("clients: " + clients + " (expected: at least 1)");
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the request type
  * @param <R> the response type
  */
-public final class WatchCycles<Q, R> implements Workload {
+public final class WatchCycleWorkload<Q, R> implements Workload {
     private final String name;
     private final Connections connections;
     private final int clients;
@@ -42,7 +42,7 @@ public final class WatchCycles<Q, R> implements Workload {
             Predicate<R> canceled) {}
 
     /** Creates a workload for {@code clients} clients that use the given protocol. */
-    public WatchCycles(String name, Connections connections, int clients, Protocol<Q, R> protocol) {
+    public WatchCycleWorkload(String name, Connections connections, int clients, Protocol<Q, R> protocol) {
         this.name = name;
         this.connections = connections;
         this.clients = clients;
@@ -68,7 +68,7 @@ public final class WatchCycles<Q, R> implements Workload {
 
     @Override
     public void close() {
-        cycles.forEach(Cycle::end);
+        cycles.forEach(Cycle::closeStream);
     }
 
     /** The stream of one client. It needs no lock, because the client has one operation in flight at a time. */
@@ -76,7 +76,7 @@ public final class WatchCycles<Q, R> implements Workload {
         private final Q create;
         private final StreamObserver<Q> requests;
         private boolean open;
-        private volatile Operation.@Nullable Done waiting;
+        private volatile Operation.@Nullable Callback waiting;
         private volatile @Nullable String failure;
 
         Cycle(int client) {
@@ -85,7 +85,7 @@ public final class WatchCycles<Q, R> implements Workload {
                     connections.of(client).newCall(protocol.method(), CallOptions.DEFAULT), this);
         }
 
-        void begin(Operation.Done done) {
+        void begin(Operation.Callback done) {
             String ended = failure;
             if (ended != null) {
                 done.failed(ended);
@@ -95,7 +95,7 @@ public final class WatchCycles<Q, R> implements Workload {
             requests.onNext(create);
         }
 
-        void end() {
+        void closeStream() {
             if (failure == null) {
                 // An etcd watch stream stays open after a half-close, so cancel it.
                 requests.onError(Status.CANCELLED
@@ -105,32 +105,32 @@ public final class WatchCycles<Q, R> implements Workload {
         }
 
         @Override
-        public void onNext(R answer) {
-            if (protocol.canceled().test(answer)) {
-                answer(open ? null : "WATCH_REFUSED");
+        public void onNext(R response) {
+            if (protocol.canceled().test(response)) {
+                respond(open ? null : "WATCH_REFUSED");
                 return;
             }
-            if (protocol.created().test(answer)) {
+            if (protocol.created().test(response)) {
                 open = true;
-                requests.onNext(protocol.cancel().apply(answer));
+                requests.onNext(protocol.cancel().apply(response));
             }
         }
 
         @Override
         public void onError(Throwable error) {
             failure = Failures.code(error);
-            answer(failure);
+            respond(failure);
         }
 
         @Override
         public void onCompleted() {
             failure = "STREAM_ENDED";
-            answer(failure);
+            respond(failure);
         }
 
-        private void answer(@Nullable String error) {
+        private void respond(@Nullable String error) {
             open = false;
-            Operation.Done done = waiting;
+            Operation.Callback done = waiting;
             if (done != null) {
                 waiting = null;
                 if (error == null) {

@@ -11,16 +11,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tests how {@link Driver} measures slow operations. */
-class DriverTest {
+/** Tests how {@link LoadDriver} measures slow operations. */
+class LoadDriverTest {
     @Test
-    void anOperationThatTakesLongerThanIsMeasuredIsWaitedFor() {
-        Driver driver = new Driver(
-                Servers.ELSEWHERE, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+    void intervalIsExtendedForASlowOperation() {
+        LoadDriver driver = new LoadDriver(
+                Servers.REMOTE, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
         Executor late = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
         Workload slow = Workload.of("slow", (client, done) -> late.execute(done::succeeded));
 
-        var measured = driver.run(slow, new Plan(1, 0, Duration.ZERO, Duration.ofMillis(10), Duration.ZERO));
+        var measured = driver.run(slow, new LoadPlan(1, 0, Duration.ZERO, Duration.ofMillis(10), Duration.ZERO));
 
         assertThat(measured.get(0).latency().count()).isPositive();
     }

@@ -8,23 +8,23 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests how the fan-out workload handles a watch that cannot be opened. */
 @Timeout(20)
-class FanOutTest {
+class FanOutWorkloadTest {
     @Test
     void watchThatCannotBeOpenedIsAnErrorAtOnce() {
-        FanOut.Wire oneIsRefused = new FanOut.Wire() {
+        FanOutWorkload.Protocol oneIsRefused = new FanOutWorkload.Protocol() {
             @Override
-            public void watch(int watchers, FanOut.Arrivals arrivals) {
+            public void watch(int watchers, FanOutWorkload.WatchListener arrivals) {
                 arrivals.opened();
                 arrivals.failed("UNAVAILABLE");
             }
 
             @Override
-            public void put(int client, ByteString value, Operation.Done done) {}
+            public void put(int client, ByteString value, Operation.Callback done) {}
 
             @Override
             public void close() {}
         };
-        FanOut watch = new FanOut(oneIsRefused, LoadSettings.standard(10, 256, 2), 1, new Timings());
+        FanOutWorkload watch = new FanOutWorkload(oneIsRefused, LoadSettings.standard(10, 256, 2), 1, new LatencyRecorder());
 
         assertThatThrownBy(watch::prepare)
                 .isInstanceOf(IllegalStateException.class)

@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TLS settings and credentials of the load generator.
  *
- * @param authorities the CA bundle that verifies the members, or null for plaintext
+ * @param caBundle the CA bundle that verifies the members, or null for plaintext
  * @param certificate the client's certificate chain, or null
  * @param key the private key of that certificate
  * @param token the bearer token sent with each request, or null
  */
-public record Proof(
-        @Nullable File authorities,
+public record ClientCredentials(
+        @Nullable File caBundle,
         @Nullable File certificate,
         @Nullable File key,
         @Nullable String token) {
     /** Plaintext and anonymous. */
-    public static final Proof NONE = new Proof(null, null, null, null);
+    public static final ClientCredentials NONE = new ClientCredentials(null, null, null, null);
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -49,14 +49,14 @@ public record Proof(
     }
 
     void apply(NettyChannelBuilder channel) {
-        if (authorities == null) {
+        if (caBundle == null) {
             channel.usePlaintext();
         } else {
             try {
-                SslContextBuilder tls = GrpcSslContexts.forClient().trustManager(authorities);
+                SslContextBuilder tls = GrpcSslContexts.forClient().trustManager(caBundle);
                 channel.sslContext((certificate == null ? tls : tls.keyManager(certificate, key)).build());
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot set up TLS with the CA bundle " + authorities, e);
+                throw new UncheckedIOException("cannot set up TLS with the CA bundle " + caBundle, e);
             }
         }
         if (token != null) {
@@ -69,9 +69,9 @@ public record Proof(
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
                 @Override
-                public void start(Listener<A> answers, Metadata headers) {
+                public void start(Listener<A> responses, Metadata headers) {
                     headers.put(AUTHORIZATION, text);
-                    super.start(answers, headers);
+                    super.start(responses, headers);
                 }
             };
         }

@@ -1,7 +1,7 @@
 package dev.store.bench.load;
 
 /** A load generator that issues operations for logical clients until it is stopped. */
-interface Loop {
+interface LoadLoop {
     void start();
 
     /** Stops issuing operations. */
