@@ -30,22 +30,22 @@ final class ScratchKeyspace implements AutoCloseable {
 
     private final SplittableRandom random = new SplittableRandom(42);
     private final ExecutorService background = Executors.newSingleThreadExecutor();
-    private final Path folder;
+    private final Path directory;
     private final StoredKeyspace keyspace;
     private final ByteString[] values = new ByteString[64];
     private final int keys;
     private long index;
 
-    private ScratchKeyspace(Path folder, int keys) {
-        this.folder = folder;
+    private ScratchKeyspace(Path directory, int keys) {
+        this.directory = directory;
         this.keys = keys;
-        RocksStore store = RocksStore.open(folder.resolve("db"), StorageOptions.DEFAULT, reason -> {
+        RocksStore store = RocksStore.open(directory.resolve("db"), StorageOptions.DEFAULT, reason -> {
             throw new IllegalStateException(reason);
         });
         this.keyspace = StoredKeyspace.open(
                 store,
                 new StoredKeyspace.Observers(
-                        new Deaf(), LeaseObserver.NONE, background, failure -> failure.printStackTrace()));
+                        new NoOpListener(), LeaseObserver.NONE, background, failure -> failure.printStackTrace()));
         for (int i = 0; i < values.length; i++) {
             byte[] value = new byte[VALUE_BYTES];
             random.nextBytes(value);
@@ -101,16 +101,16 @@ final class ScratchKeyspace implements AutoCloseable {
     public void close() {
         keyspace.close();
         background.shutdownNow();
-        try (Stream<Path> paths = Files.walk(folder)) {
+        try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + folder, e);
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 
-    private static final class Deaf implements AppliedListener {
+    private static final class NoOpListener implements AppliedListener {
         @Override
         public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
             // The watch hub has its own benchmark.

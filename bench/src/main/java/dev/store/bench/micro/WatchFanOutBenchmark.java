@@ -57,7 +57,7 @@ public class WatchFanOutBenchmark {
     @Setup(Level.Trial)
     public void watch() {
         hub = new RingWatchHub(
-                new Nothing(),
+                new EmptySource(),
                 WatchOptions.DEFAULTS,
                 new WatchThreads(Runnable::run, Runnable::run, (task, delay) -> {}, System::nanoTime));
         WatchSpec spec = new WatchSpec(
@@ -98,7 +98,7 @@ public class WatchFanOutBenchmark {
     }
 
     /** An empty keyspace. It is never read, because no watcher falls behind in this benchmark. */
-    private static final class Nothing implements WatchSource, History {
+    private static final class EmptySource implements WatchSource, History {
         @Override
         public History history() {
             return this;
