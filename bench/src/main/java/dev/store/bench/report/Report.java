@@ -36,7 +36,7 @@ public final class Report {
     private final long keys;
     private final PrintStream progress;
     private final List<Measurement> measurements = new ArrayList<>();
-    private final List<MemoryFigure> memory = new ArrayList<>();
+    private final List<IdleUsage> memory = new ArrayList<>();
     /** Whether the current cluster has not run a workload yet. */
     private boolean fresh;
 
@@ -64,7 +64,7 @@ public final class Report {
                 case THROUGHPUT ->
                     load(cluster, 100, 1_000, List.of("put", "get", "get-serializable"), settings(100_000, 0));
                 case SINGLE -> load(cluster, 1, 1, List.of("put"), settings(100_000, 0));
-                case FACES -> faces(cluster);
+                case FACES -> measureServices(cluster);
                 case MEMORY -> memory(cluster);
             }
             cluster.checkAlive();
@@ -75,27 +75,27 @@ public final class Report {
      * Measures services, locks and configuration. 50,000 instances with a heartbeat every 10 s are five requests of
      * 1,000 heartbeats per second.
      */
-    private void faces(LocalCluster cluster) {
+    private void measureServices(LocalCluster cluster) {
         LoadSettings settings = settings(100_000, 0);
         load(cluster, 8, 64, List.of("service-register", "get-serializable", "service-resolve"), settings);
         load(cluster, 1, 1, List.of("lock"), settings);
         load(cluster, 8, 100, List.of("lock", "lock-contended"), settings);
-        load(cluster, new Crowd(100, 10, 10), List.of("service-watch", "config"), settings);
-        load(cluster, new Crowd(3, 3, 5), List.of("service-heartbeat"), settings);
-        rest(cluster, "with 50,000 registered instances");
+        load(cluster, new LoadShape(100, 10, 10), List.of("service-watch", "config"), settings);
+        load(cluster, new LoadShape(3, 3, 5), List.of("service-heartbeat"), settings);
+        measureIdle(cluster, "with 50,000 registered instances");
     }
 
     private void memory(LocalCluster cluster) {
-        rest(cluster, "after the start");
+        measureIdle(cluster, "after the start");
         load(cluster, 8, 64, List.of("put"), settings(keys, keys));
-        rest(cluster, "with " + keys + " keys, after puts by 64 clients");
+        measureIdle(cluster, "with " + keys + " keys, after puts by 64 clients");
     }
 
-    private void rest(LocalCluster cluster, String state) {
+    private void measureIdle(LocalCluster cluster, String state) {
         pause(SETTLE);
         ProcessStats before = ProcessStats.of(cluster.pids());
         pause(REST);
-        memory.add(new MemoryFigure(state, ProcessStats.of(cluster.pids()).since(before), REST.toSeconds()));
+        memory.add(new IdleUsage(state, ProcessStats.of(cluster.pids()).since(before), REST.toSeconds()));
     }
 
     /**
@@ -103,7 +103,7 @@ public final class Report {
      *
      * @param rate the operations per second, or 0 for maximum throughput
      */
-    private record Crowd(int connections, int clients, int rate) {
+    private record LoadShape(int connections, int clients, int rate) {
         @Override
         public String toString() {
             return clients
@@ -116,21 +116,21 @@ public final class Report {
 
     private void load(
             LocalCluster cluster, int connections, int clients, List<String> workloads, LoadSettings settings) {
-        load(cluster, new Crowd(connections, clients, 0), workloads, settings);
+        load(cluster, new LoadShape(connections, clients, 0), workloads, settings);
     }
 
-    private void load(LocalCluster cluster, Crowd crowd, List<String> workloads, LoadSettings settings) {
+    private void load(LocalCluster cluster, LoadShape shape, List<String> workloads, LoadSettings settings) {
         LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
-        try (Connections open = new Connections(cluster.endpoints(), crowd.connections(), THREADS)) {
+        try (Connections open = new Connections(cluster.endpoints(), shape.connections(), THREADS)) {
             for (String name : workloads) {
                 boolean cold = fresh && settings.load() == 0 && warmUp.compareTo(COLD) >= 0;
                 fresh = false;
-                LoadPlan plan = new LoadPlan(crowd.clients(), crowd.rate(), warmUp, measured, cold ? COLD : Duration.ZERO);
-                try (Workload workload = Workloads.named(name, open, settings, crowd.clients(), driver)) {
+                LoadPlan plan = new LoadPlan(shape.clients(), shape.rate(), warmUp, measured, cold ? COLD : Duration.ZERO);
+                try (Workload workload = Workloads.named(name, open, settings, shape.clients(), driver)) {
                     for (Measurement measurement : driver.run(workload, plan)) {
                         measurements.add(named(
                                 measurement,
-                                measurement.workload() + ", " + crowd
+                                measurement.workload() + ", " + shape
                                         + (settings.load() > 0 ? ", " + settings.load() + " keys" : "")));
                     }
                 }
@@ -169,14 +169,14 @@ public final class Report {
         }
         if (!memory.isEmpty()) {
             text.append("\n| idle | RSS MiB, largest node | peak MiB | idle CPU, all nodes |\n|---|---|---|---|\n");
-            for (MemoryFigure figure : memory) {
+            for (IdleUsage usage : memory) {
                 text.append(String.format(
                         Locale.ROOT,
                         "| %s | %d | %d | %.3f cores |%n",
-                        figure.state(),
-                        figure.node().residentBytes() >> 20,
-                        figure.node().peakResidentBytes() >> 20,
-                        figure.idleCores()));
+                        usage.state(),
+                        usage.node().residentBytes() >> 20,
+                        usage.node().peakResidentBytes() >> 20,
+                        usage.idleCores()));
             }
         }
         return text.toString();
@@ -187,7 +187,7 @@ public final class Report {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("machine", facts);
         map.put("measurements", measurements.stream().map(Measurement::asMap).toList());
-        map.put("memory", memory.stream().map(MemoryFigure::asMap).toList());
+        map.put("memory", memory.stream().map(IdleUsage::asMap).toList());
         return map;
     }
 

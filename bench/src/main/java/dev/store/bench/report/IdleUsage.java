@@ -11,7 +11,7 @@ import java.util.Map;
  * @param node the usage of the nodes during the interval; memory is that of the largest node
  * @param seconds the length of the interval
  */
-record MemoryFigure(String state, ProcessStats node, double seconds) {
+record IdleUsage(String state, ProcessStats node, double seconds) {
     /** Returns the number of cores that all nodes together use without requests. */
     double idleCores() {
         return node.cpuMicros() / 1e6 / seconds;
