@@ -102,7 +102,7 @@ final class StoreCalls {
                     client,
                     DiscoveryGrpc.getRegisterMethod(),
                     RegisterRequest.newBuilder().setInstance(instance).build(),
-                    (RegisterResponse answer) -> deregister(client, instance, done),
+                    (RegisterResponse response) -> deregister(client, instance, done),
                     done);
         };
     }

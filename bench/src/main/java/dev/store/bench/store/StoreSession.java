@@ -88,23 +88,23 @@ public final class StoreSession implements Session {
     }
 
     @Override
-    public CompletableFuture<?> put(int connection, Duration patience) {
+    public CompletableFuture<?> put(int connection, Duration timeout) {
         return connections.request(
                 connection,
                 KVGrpc.getPutMethod(),
                 PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(PROBE).setValue(PROBE))
                         .build(),
-                patience);
+                timeout);
     }
 
     @Override
-    public CompletableFuture<?> read(int connection, Duration patience) {
+    public CompletableFuture<?> read(int connection, Duration timeout) {
         return connections.request(
                 connection,
                 KVGrpc.getGetMethod(),
                 GetRequest.newBuilder().setKey(PROBE).setRead(SERIALIZABLE).build(),
-                patience);
+                timeout);
     }
 
     /** Returns empty: leases expire in the same way as those granted over etcd's protocol, which are measured. */

@@ -60,7 +60,7 @@ final class StoreWatches implements FanOutWorkload.Protocol {
         for (int left = watchers; left > 0; left -= watchesPerStream) {
             StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(
                     connections.of(streams.size()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT),
-                    new Answers(arrivals));
+                    new ResponseObserver(arrivals));
             streams.add(requests);
             for (int i = 1; i <= Math.min(left, watchesPerStream); i++) {
                 requests.onNext(WatchRequest.newBuilder()
@@ -88,10 +88,10 @@ final class StoreWatches implements FanOutWorkload.Protocol {
         streams.forEach(StreamObserver::onCompleted);
     }
 
-    private static final class Answers implements StreamObserver<WatchResponse> {
+    private static final class ResponseObserver implements StreamObserver<WatchResponse> {
         private final FanOutWorkload.WatchListener arrivals;
 
-        Answers(FanOutWorkload.WatchListener arrivals) {
+        ResponseObserver(FanOutWorkload.WatchListener arrivals) {
             this.arrivals = arrivals;
         }
 
