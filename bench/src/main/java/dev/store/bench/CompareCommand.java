@@ -3,9 +3,9 @@ package dev.store.bench;
 import dev.store.bench.compare.Comparison;
 import dev.store.bench.compare.ComparisonConfig;
 import dev.store.bench.compare.SystemUnderTest;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Stage;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Stage;
+import dev.store.bench.workload.WorkloadType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,13 +34,13 @@ final class CompareCommand implements Callable<Integer> {
             + "memory-watched@10000";
     private static final String QUICK = "get,put,watch@100,lock@8,lock-contended@8,register";
     /** The sizes at which a scaling curve is measured. */
-    private static final Map<Work.Counts, List<String>> CURVES = Map.of(
+    private static final Map<WorkloadType.SizeUnit, List<String>> CURVES = Map.of(
             // Up to 8 clients have a connection each. Above that, up to 10 clients share one.
-            Work.Counts.CLIENTS,
+            WorkloadType.SizeUnit.CLIENTS,
             List.of("1/1", "2/2", "4/4", "8/8", "16/8", "64/8", "256/32", "1000/100"),
-            Work.Counts.WATCHERS,
+            WorkloadType.SizeUnit.WATCHERS,
             List.of("1", "10", "100", "1000"),
-            Work.Counts.KEYS,
+            WorkloadType.SizeUnit.KEYS,
             List.of("1000", "10000", "100000", "1000000"));
 
     @Option(
@@ -141,8 +141,8 @@ final class CompareCommand implements Callable<Integer> {
         List<Job> jobs = new ArrayList<>();
         texts.forEach(text -> jobs.add(Job.of(text, clients, connections)));
         for (String curve : curves) {
-            List<String> sizes = CURVES.get(Work.of(curve).counts());
-            if (sizes == null || Work.of(curve).stage() == Stage.EVENT) {
+            List<String> sizes = CURVES.get(WorkloadType.of(curve).sizeUnit());
+            if (sizes == null || WorkloadType.of(curve).stage() == Stage.EVENT) {
                 throw new IllegalArgumentException(
                         "curve: \"" + curve + "\" (expected: a workload that scales by clients, watchers or keys)");
             }

@@ -7,8 +7,8 @@ import dev.store.bench.cluster.EtcdCluster;
 import dev.store.bench.compare.Comparison;
 import dev.store.bench.compare.ComparisonConfig;
 import dev.store.bench.compare.SystemUnderTest;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.WorkloadType;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Timeout;
 class CompareIT {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final List<Job> JOBS = List.of(
-            new Job(Work.PUT, 8, 3),
-            new Job(Work.GET_AFTER_WRITES, 8, 3),
-            new Job(Work.TXN, 8, 3),
-            new Job(Work.WATCH, 20, 3),
-            new Job(Work.CONFIG_PUSH, 10, 3),
-            new Job(Work.WATCH_CREATE, 4, 3),
-            new Job(Work.PUT_IDLE_WATCHES, 50, 3),
-            new Job(Work.LOCK_CONTENDED, 2, 2),
-            new Job(Work.REGISTER, 4, 3),
-            new Job(Work.KEEPALIVE, 4, 3),
-            new Job(Work.READ_PAGES, 12_000, 3),
-            new Job(Work.PUT_KEYS, 12_000, 3));
+            new Job(WorkloadType.PUT, 8, 3),
+            new Job(WorkloadType.GET_AFTER_WRITES, 8, 3),
+            new Job(WorkloadType.TXN, 8, 3),
+            new Job(WorkloadType.WATCH, 20, 3),
+            new Job(WorkloadType.CONFIG_PUSH, 10, 3),
+            new Job(WorkloadType.WATCH_CREATE, 4, 3),
+            new Job(WorkloadType.PUT_IDLE_WATCHES, 50, 3),
+            new Job(WorkloadType.LOCK_CONTENDED, 2, 2),
+            new Job(WorkloadType.REGISTER, 4, 3),
+            new Job(WorkloadType.KEEPALIVE, 4, 3),
+            new Job(WorkloadType.READ_PAGES, 12_000, 3),
+            new Job(WorkloadType.PUT_KEYS, 12_000, 3));
 
     @Test
     void sameClientCodeRunsAllWorkloadsOnEtcdAndStore() {

@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.WorkloadType;
 import java.util.List;
 import java.util.Map;
 
@@ -105,7 +105,7 @@ final class ComparePage {
 
     private void curves(StringBuilder html) {
         StringBuilder drawings = new StringBuilder();
-        for (Work work : ScalingCurve.workloadsOf(results)) {
+        for (WorkloadType work : ScalingCurve.workloadsOf(results)) {
             for (Metric metric : List.of(Metric.PER_SECOND, Metric.SERVER_CPU, Metric.P50, Metric.P99)) {
                 drawings.append(new ScalingCurve(results, work, metric).svg());
             }

@@ -2,8 +2,8 @@ package dev.store.bench.compare;
 
 import dev.store.bench.stats.Json;
 import dev.store.bench.stats.Machine;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Stage;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Stage;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.load.LoadSettings;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Stage;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Stage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -70,7 +70,7 @@ public record ComparisonConfig(Path home, List<SystemUnderTest> peers, List<Job>
     /** Returns the jobs of a stage. */
     List<Job> jobs(Stage stage) {
         return jobs.stream()
-                .filter(job -> job.work().stage() == stage)
+                .filter(job -> job.type().stage() == stage)
                 .distinct()
                 .toList();
     }
@@ -96,7 +96,7 @@ public record ComparisonConfig(Path home, List<SystemUnderTest> peers, List<Job>
         long seconds = 0;
         for (Job job : jobs) {
             long steady = times.warmUp().toSeconds() / 2 + times.measured().toSeconds();
-            seconds += job.work().stage() == Stage.EVENT
+            seconds += job.type().stage() == Stage.EVENT
                     ? blocks * (START_SECONDS + times.fresh().toSeconds() + EVENT_SECONDS)
                     : blocks * times.warmUp().plus(times.measured()).toSeconds() + (blocks - 1) * steady;
         }

@@ -8,9 +8,9 @@ import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Servers;
 import dev.store.bench.load.Workload;
 import dev.store.bench.stats.ProcessStats;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Session;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Session;
+import dev.store.bench.workload.WorkloadType;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ final class EventStage {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     private static final long PAUSE_NANOS = 2_000_000;
-    private static final Job WARMING = new Job(Work.PUT, 16, SystemUnderTest.NODES);
+    private static final Job WARMING = new Job(WorkloadType.PUT, 16, SystemUnderTest.NODES);
 
     private final ComparisonConfig setup;
     private final Results results;
@@ -48,7 +48,7 @@ final class EventStage {
         progress.printf("bench: block %d, %s: %s%n", block, peer.label(), job.label());
         try (Cluster cluster = peer.start(setup.home())) {
             Optional<Double> value =
-                    switch (job.work()) {
+                    switch (job.type()) {
                         case EXPIRY -> expiry(peer, cluster, job.count());
                         case RECOVERY_POLLING -> Optional.of(recovery(peer, cluster, POLL_TIMEOUT));
                         case RECOVERY_BLOCKING -> Optional.of(recovery(peer, cluster, MAX_DURATION));
@@ -62,7 +62,7 @@ final class EventStage {
                 progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
                 return;
             }
-            boolean memory = job.work() == Work.MEMORY || job.work() == Work.MEMORY_WATCHED;
+            boolean memory = job.type() == WorkloadType.MEMORY || job.type() == WorkloadType.MEMORY_WATCHED;
             Metric metric = memory ? Metric.RESIDENT : Metric.MILLIS;
             progress.printf("bench: %s: %s %s%n", job.label(), MedianRange.shorten(value.get()), metric.title());
             results.add(new Sample(block, peer, job, Phase.ONCE, Map.of(metric, value.get())));
@@ -74,14 +74,14 @@ final class EventStage {
 
     private Optional<Double> expiry(SystemUnderTest peer, Cluster cluster, int leases) {
         try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
-            Optional<Session.Lapse> massExpiry = session.lapse();
+            Optional<Session.MassExpiry> massExpiry = session.massExpiry();
             if (massExpiry.isEmpty()) {
                 return Optional.empty();
             }
             warm(session, cluster);
             long dueNanos = massExpiry.get().prepare(leases);
             LockSupport.parkNanos(dueNanos - System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
-            while (massExpiry.get().left() > 0) {
+            while (massExpiry.get().remainingKeys() > 0) {
                 checkTime(dueNanos, "leases have not expired");
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -142,7 +142,7 @@ final class EventStage {
     }
 
     private Optional<Double> memoryWatched(SystemUnderTest peer, Cluster cluster, int watchers) {
-        Job job = new Job(Work.PUT_IDLE_WATCHES, watchers, SystemUnderTest.NODES);
+        Job job = new Job(WorkloadType.PUT_IDLE_WATCHES, watchers, SystemUnderTest.NODES);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), watchers);
         LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
         try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {

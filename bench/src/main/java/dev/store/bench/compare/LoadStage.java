@@ -9,10 +9,10 @@ import dev.store.bench.load.Workload;
 import dev.store.bench.stats.Measurement;
 import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.stats.SystemCpu;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Session;
-import dev.store.bench.work.Stage;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Session;
+import dev.store.bench.workload.Stage;
+import dev.store.bench.workload.WorkloadType;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -84,7 +84,7 @@ final class LoadStage {
     /** Runs one job, and returns whether the system supports it. */
     private boolean measure(SystemUnderTest peer, Cluster cluster, Job job, boolean fresh) {
         Duration warmUp = fresh ? setup.times().fresh() : setup.times().warmUp();
-        boolean fixedRate = job.work() == Work.WATCH_DELAY;
+        boolean fixedRate = job.type() == WorkloadType.WATCH_DELAY;
         boolean cold = fresh && stage == Stage.WRITES && !fixedRate && warmUp.compareTo(COLD) >= 0;
         LoadPlan plan = new LoadPlan(
                 job.clients(),
@@ -98,7 +98,7 @@ final class LoadStage {
             return false;
         }
         double rate = results.slowest(job, 1) / 2;
-        if (block > 1 && rate > 0 && hasSteadyRate(job.work())) {
+        if (block > 1 && rate > 0 && hasSteadyRate(job.type())) {
             run(
                     peer,
                     cluster,
@@ -114,8 +114,8 @@ final class LoadStage {
     }
 
     /** A workload whose clients wait for each other by design has no meaningful latency at half the rate. */
-    private static boolean hasSteadyRate(Work work) {
-        return !work.countsEvents() && work != Work.LOCK_CONTENDED;
+    private static boolean hasSteadyRate(WorkloadType work) {
+        return !work.countsEvents() && work != WorkloadType.LOCK_CONTENDED;
     }
 
     private boolean run(SystemUnderTest peer, Cluster cluster, Job job, LoadPlan plan) {
@@ -125,7 +125,7 @@ final class LoadStage {
                 peer.label(),
                 job.label(),
                 plan.rate() > 0 ? String.format(Locale.ROOT, ", %.0f per second", plan.rate()) : "");
-        LoadSettings settings = job.work() == Work.PUT_IDLE_WATCHES
+        LoadSettings settings = job.type() == WorkloadType.PUT_IDLE_WATCHES
                 ? LoadSettings.idle(keySpace, setup.sizes().valueBytes(), job.watchers())
                 : setup.sizes().settings(keySpace, job.watchers());
         try (Session session = peer.open(cluster, job.connections())) {
@@ -140,7 +140,7 @@ final class LoadStage {
                 double otherCores = others.cores(cluster);
                 for (Measurement measurement : measured) {
                     boolean cold = measurement.phase().equals("cold");
-                    Map<Metric, Double> values = new EnumMap<>(SampleMetrics.of(job.work(), measurement));
+                    Map<Metric, Double> values = new EnumMap<>(SampleMetrics.of(job.type(), measurement));
                     values.put(Metric.OTHERS, otherCores);
                     Phase phase = cold ? Phase.COLD : plan.rate() > 0 ? Phase.STEADY : Phase.FULL;
                     results.add(new Sample(block, peer, job, phase, values));

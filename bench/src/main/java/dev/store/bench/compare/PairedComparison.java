@@ -3,7 +3,7 @@ package dev.store.bench.compare;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.stats.MarkdownTable;
 import dev.store.bench.stats.Measurement;
-import dev.store.bench.work.Job;
+import dev.store.bench.workload.Job;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;

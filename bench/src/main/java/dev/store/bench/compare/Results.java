@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.work.Job;
+import dev.store.bench.workload.Job;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.work.Job;
+import dev.store.bench.workload.Job;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;

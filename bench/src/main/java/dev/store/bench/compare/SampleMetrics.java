@@ -3,7 +3,7 @@ package dev.store.bench.compare;
 import dev.store.bench.cluster.ClusterException;
 import dev.store.bench.stats.Latency;
 import dev.store.bench.stats.Measurement;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.WorkloadType;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -15,7 +15,7 @@ final class SampleMetrics {
     private SampleMetrics() {}
 
     /** Returns the metrics of an interval, and throws if too many of its operations failed. */
-    static Map<Metric, Double> of(Work work, Measurement measured) {
+    static Map<Metric, Double> of(WorkloadType work, Measurement measured) {
         long succeeded = measured.latency().count();
         long failed =
                 measured.errors().values().stream().mapToLong(Long::longValue).sum();
@@ -32,7 +32,7 @@ final class SampleMetrics {
         values.put(Metric.P50, latency.p50() / 1e3);
         values.put(Metric.P99, latency.p99() / 1e3);
         values.put(Metric.P999, latency.p999() / 1e3);
-        if (work == Work.LOCK_CONTENDED) {
+        if (work == WorkloadType.LOCK_CONTENDED) {
             values.put(Metric.HAND_OVER_P50, measured.eventLatency().p50() / 1e3);
             values.put(Metric.HAND_OVER_P99, measured.eventLatency().p99() / 1e3);
         }

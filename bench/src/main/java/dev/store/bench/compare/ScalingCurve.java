@@ -1,7 +1,7 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.WorkloadType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,10 +25,10 @@ final class ScalingCurve {
     private static final int RIGHT = 14;
 
     private final Results results;
-    private final Work work;
+    private final WorkloadType work;
     private final Metric metric;
 
-    ScalingCurve(Results results, Work work, Metric metric) {
+    ScalingCurve(Results results, WorkloadType work, Metric metric) {
         this.results = results;
         this.work = work;
         this.metric = metric;
@@ -41,7 +41,7 @@ final class ScalingCurve {
     private List<Results.Line> lines() {
         TreeMap<Integer, Results.Line> byCount = new TreeMap<>();
         for (Results.Line line : results.lines()) {
-            if (line.job().work() == work && line.phase() == Phase.FULL) {
+            if (line.job().type() == work && line.phase() == Phase.FULL) {
                 byCount.putIfAbsent(line.job().count(), line);
             }
         }
@@ -82,7 +82,7 @@ final class ScalingCurve {
                 "<text class='tick' text-anchor='end' x='%d' y='%d'>%s</text>",
                 WIDTH - RIGHT,
                 HEIGHT - 3,
-                work.counts().word()));
+                work.sizeUnit().plural()));
         for (SystemUnderTest peer : results.setup().peers()) {
             StringBuilder points = new StringBuilder();
             for (Point point : points(lines, peer)) {
@@ -97,9 +97,9 @@ final class ScalingCurve {
     }
 
     /** Returns the workloads that were measured at enough sizes for a curve. */
-    static List<Work> workloadsOf(Results results) {
+    static List<WorkloadType> workloadsOf(Results results) {
         return results.setup().jobs().stream()
-                .map(Job::work)
+                .map(Job::type)
                 .distinct()
                 .filter(work ->
                         new ScalingCurve(results, work, Metric.PER_SECOND).lines().size() >= MIN_POINTS)

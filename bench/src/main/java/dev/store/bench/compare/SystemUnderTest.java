@@ -7,7 +7,7 @@ import dev.store.bench.cluster.ZookeeperCluster;
 import dev.store.bench.etcd.EtcdSession;
 import dev.store.bench.load.Connections;
 import dev.store.bench.store.StoreSession;
-import dev.store.bench.work.Session;
+import dev.store.bench.workload.Session;
 import dev.store.bench.zookeeper.ZookeeperSession;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package dev.store.bench.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.store.bench.load.Connections;
-import dev.store.bench.work.Session;
+import dev.store.bench.workload.Session;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Makes many etcd leases expire at the same time, by granting them and then renewing all of them at once. */
-final class EtcdMassExpiry implements Session.Lapse {
+final class EtcdMassExpiry implements Session.MassExpiry {
     /** Long enough to grant all leases, even on a cold cluster. Waiting for the TTL is not part of the result. */
     private static final long TTL_SECONDS = 60;
 
@@ -55,7 +55,7 @@ final class EtcdMassExpiry implements Session.Lapse {
     }
 
     @Override
-    public long left() {
+    public long remainingKeys() {
         return connections
                 .request(
                         0,

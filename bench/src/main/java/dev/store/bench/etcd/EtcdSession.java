@@ -8,9 +8,9 @@ import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Preload;
 import dev.store.bench.load.Workload;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Session;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Session;
+import dev.store.bench.workload.WorkloadType;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -31,11 +31,11 @@ public final class EtcdSession implements Session {
 
     @Override
     public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
-        String name = job.work().label();
+        String name = job.type().label();
         EtcdKv keys = new EtcdKv(connections, settings);
         EtcdLeases leases = new EtcdLeases(connections);
         return Optional.of(
-                switch (job.work()) {
+                switch (job.type()) {
                     case PUT -> Workload.of(name, keys.put());
                     case PUT_SEQUENTIAL -> Workload.of(name, new EtcdKv(connections, settings.inOrder()).put());
                     case GET, GET_AFTER_WRITES -> Workload.of(name, keys.get(false));
@@ -63,7 +63,7 @@ public final class EtcdSession implements Session {
                     case PUT_KEYS -> Workload.of(name, keys.put());
                     case READ_PAGES -> Workload.of(name, keys.pages());
                     case LOCK, LOCK_CONTENDED ->
-                        new EtcdLocks(connections, job.clients(), job.work() == Work.LOCK_CONTENDED, driver.timings());
+                        new EtcdLocks(connections, job.clients(), job.type() == WorkloadType.LOCK_CONTENDED, driver.timings());
                     case REGISTER -> Workload.of(name, leases.register());
                     case KEEPALIVE -> new EtcdKeepAlives(connections, job.clients(), true);
                     case KEEPALIVE_STREAM -> new EtcdKeepAlives(connections, job.clients(), false);
@@ -97,7 +97,7 @@ public final class EtcdSession implements Session {
     }
 
     @Override
-    public Optional<Lapse> lapse() {
+    public Optional<MassExpiry> massExpiry() {
         return Optional.of(new EtcdMassExpiry(connections));
     }
 

@@ -16,8 +16,8 @@ import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Preload;
 import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Session;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Session;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,9 +38,9 @@ public final class StoreSession implements Session {
 
     @Override
     public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
-        String name = job.work().label();
+        String name = job.type().label();
         StoreCalls calls = new StoreCalls(connections);
-        return switch (job.work()) {
+        return switch (job.type()) {
             case PUT -> named("put", job, settings, driver);
             case PUT_SEQUENTIAL -> named("put", job, settings.inOrder(), driver);
             case GET, GET_AFTER_WRITES -> named("get", job, settings, driver);
@@ -109,7 +109,7 @@ public final class StoreSession implements Session {
 
     /** Returns empty: leases expire in the same way as those granted over etcd's protocol, which are measured. */
     @Override
-    public Optional<Lapse> lapse() {
+    public Optional<MassExpiry> massExpiry() {
         return Optional.empty();
     }
 

@@ -5,9 +5,9 @@ import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Operation;
 import dev.store.bench.load.Workload;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Session;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.Session;
+import dev.store.bench.workload.WorkloadType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +33,9 @@ public final class ZookeeperSession implements Session {
     @Override
     public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
         handles.awaitConnected();
-        String name = job.work().label();
+        String name = job.type().label();
         ZookeeperKv keys = new ZookeeperKv(handles, settings);
-        return switch (job.work()) {
+        return switch (job.type()) {
             case PUT, PUT_KEYS -> Optional.of(keys.put(name));
             case PUT_SEQUENTIAL -> Optional.of(new ZookeeperKv(handles, settings.inOrder()).put(name));
             case GET, GET_AFTER_WRITES -> Optional.of(Workload.of(name, keys.get(true)));
@@ -45,7 +45,7 @@ public final class ZookeeperSession implements Session {
             case WATCH, WATCH_DELAY, CONFIG_PUSH -> watch(job, settings, driver);
             case LOCK, LOCK_CONTENDED ->
                 Optional.of(new ZookeeperLocks(
-                        handles, job.clients(), job.work() == Work.LOCK_CONTENDED, driver.timings()));
+                        handles, job.clients(), job.type() == WorkloadType.LOCK_CONTENDED, driver.timings()));
             case REGISTER -> Optional.of(Workload.of(name, this::register));
             // ZooKeeper has no ordered ranges, no reads in a write transaction, and no leases other than sessions.
             case RANGE, READ_PAGES, TXN, KEEPALIVE, KEEPALIVE_STREAM, LEASE_GRANT -> Optional.empty();
@@ -113,7 +113,7 @@ public final class ZookeeperSession implements Session {
 
     /** Returns empty: in ZooKeeper only sessions expire, and 10,000 sessions need 10,000 connections. */
     @Override
-    public Optional<Lapse> lapse() {
+    public Optional<MassExpiry> massExpiry() {
         return Optional.empty();
     }
 

@@ -2,19 +2,19 @@ package dev.store.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.WorkloadType;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the HTML page and the tables of a comparison. */
 class ComparePageTest {
-    private static final Job PUT = new Job(Work.PUT, 64, 8);
-    private static final Job RECOVERY = new Job(Work.RECOVERY_POLLING, 1, 1);
+    private static final Job PUT = new Job(WorkloadType.PUT, 64, 8);
+    private static final Job RECOVERY = new Job(WorkloadType.RECOVERY_POLLING, 1, 1);
 
     private final Results results = new Results(
-            ResultsTest.setup(List.of(PUT, new Job(Work.PUT, 1, 1), new Job(Work.PUT, 1_000, 100), RECOVERY)));
+            ResultsTest.setup(List.of(PUT, new Job(WorkloadType.PUT, 1, 1), new Job(WorkloadType.PUT, 1_000, 100), RECOVERY)));
 
     @Test
     void pageShowsResultsWithFactorsAndIsSelfContained() {
@@ -46,14 +46,14 @@ class ComparePageTest {
     @Test
     void curveNeedsThreeDifferentSizes() {
         full(PUT, 1_000, 2_500);
-        full(new Job(Work.PUT, 1, 1), 100, 90);
-        assertThat(new ScalingCurve(results, Work.PUT, Metric.PER_SECOND).svg()).isEmpty();
+        full(new Job(WorkloadType.PUT, 1, 1), 100, 90);
+        assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg()).isEmpty();
 
-        full(new Job(Work.PUT, 1_000, 100), 1_600, 4_000);
-        assertThat(new ScalingCurve(results, Work.PUT, Metric.PER_SECOND).svg())
+        full(new Job(WorkloadType.PUT, 1_000, 100), 1_600, 4_000);
+        assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg())
                 .contains("<polyline class='store-etcd'")
                 .contains(">1000</text>");
-        assertThat(ScalingCurve.workloadsOf(results)).containsExactly(Work.PUT);
+        assertThat(ScalingCurve.workloadsOf(results)).containsExactly(WorkloadType.PUT);
     }
 
     @Test

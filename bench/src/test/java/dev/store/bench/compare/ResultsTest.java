@@ -3,8 +3,8 @@ package dev.store.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.bench.stats.Json;
-import dev.store.bench.work.Job;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.Job;
+import dev.store.bench.workload.WorkloadType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the statistics and the JSON output of {@link Results}. */
 class ResultsTest {
-    private static final Job PUT = new Job(Work.PUT, 64, 8);
+    private static final Job PUT = new Job(WorkloadType.PUT, 64, 8);
     private static final Results.Line LINE = new Results.Line(PUT, Phase.FULL);
 
     private final Results results = new Results(setup(List.of(PUT)));
@@ -65,7 +65,7 @@ class ResultsTest {
         results.add(new Sample(1, SystemUnderTest.ETCD, PUT, Phase.COLD, Map.of(Metric.PER_SECOND, 7.0)));
 
         assertThat(results.slowest(PUT, 1)).isEqualTo(1_000);
-        assertThat(results.slowest(new Job(Work.GET, 64, 8), 1)).isZero();
+        assertThat(results.slowest(new Job(WorkloadType.GET, 64, 8), 1)).isZero();
     }
 
     @Test

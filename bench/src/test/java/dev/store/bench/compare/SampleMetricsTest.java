@@ -7,7 +7,7 @@ import dev.store.bench.cluster.ClusterException;
 import dev.store.bench.stats.Latency;
 import dev.store.bench.stats.Measurement;
 import dev.store.bench.stats.ProcessStats;
-import dev.store.bench.work.Work;
+import dev.store.bench.workload.WorkloadType;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class SampleMetricsTest {
 
     @Test
     void putIsCountedAndTimedByItsOperations() {
-        Map<Metric, Double> metrics = SampleMetrics.of(Work.PUT, measured(0));
+        Map<Metric, Double> metrics = SampleMetrics.of(WorkloadType.PUT, measured(0));
 
         assertThat(metrics)
                 .containsEntry(Metric.PER_SECOND, 50.0)
@@ -29,14 +29,14 @@ class SampleMetricsTest {
 
     @Test
     void watchIsCountedAndTimedByItsEvents() {
-        Map<Metric, Double> metrics = SampleMetrics.of(Work.WATCH, measured(0));
+        Map<Metric, Double> metrics = SampleMetrics.of(WorkloadType.WATCH, measured(0));
 
         assertThat(metrics).containsEntry(Metric.PER_SECOND, 5_000.0).containsEntry(Metric.P50, 20.0);
     }
 
     @Test
     void contendedLockReportsHandOverTimeAndCycles() {
-        Map<Metric, Double> metrics = SampleMetrics.of(Work.LOCK_CONTENDED, measured(0));
+        Map<Metric, Double> metrics = SampleMetrics.of(WorkloadType.LOCK_CONTENDED, measured(0));
 
         assertThat(metrics)
                 .containsEntry(Metric.PER_SECOND, 50.0)
@@ -46,8 +46,8 @@ class SampleMetricsTest {
 
     @Test
     void intervalWithTooManyFailuresIsAnError() {
-        assertThat(SampleMetrics.of(Work.PUT, measured(5))).containsKey(Metric.ERRORS);
-        assertThatThrownBy(() -> SampleMetrics.of(Work.PUT, measured(50)))
+        assertThat(SampleMetrics.of(WorkloadType.PUT, measured(5))).containsKey(Metric.ERRORS);
+        assertThatThrownBy(() -> SampleMetrics.of(WorkloadType.PUT, measured(50)))
                 .isInstanceOf(ClusterException.class)
                 .hasMessage(
                         "put: 100 operations succeeded, and failed: {UNAVAILABLE=50} (expected: at most 10.0 % fail)");
@@ -67,7 +67,7 @@ class SampleMetricsTest {
                 0,
                 new TreeMap<>());
 
-        assertThatThrownBy(() -> SampleMetrics.of(Work.WATCH, nothing)).isInstanceOf(ClusterException.class);
+        assertThatThrownBy(() -> SampleMetrics.of(WorkloadType.WATCH, nothing)).isInstanceOf(ClusterException.class);
     }
 
     private static Measurement measured(long failed) {

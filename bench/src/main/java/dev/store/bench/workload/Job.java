@@ -1,4 +1,4 @@
-package dev.store.bench.work;
+package dev.store.bench.workload;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -6,25 +6,25 @@ import java.util.regex.Pattern;
 /**
  * A workload type with its size.
  *
- * @param work the workload type
+ * @param type the workload type
  * @param count the number of clients, watchers, leases or keys, depending on the type
  * @param connections the number of connections, spread over the nodes
  */
-public record Job(Work work, int count, int connections) {
+public record Job(WorkloadType type, int count, int connections) {
     /**
      * The number of writers in the watch workloads. It is high because etcd catches up lagging watchers only ten times
      * per second. With few puts in flight, the benchmark would measure the wait for those rounds.
      */
-    public static final int WATCHED_PUTTERS = 256;
+    public static final int WATCH_WRITERS = 256;
 
     /** The number of writers in put workloads whose size counts watchers or keys. */
-    public static final int PUTTERS = 64;
+    public static final int WRITERS = 64;
 
     private static final Pattern TEXT = Pattern.compile("([a-z-]+)(?:@(\\d{1,8})(?:/(\\d{1,5}))?)?");
 
     public Job {
-        if (count < 1 && work != Work.MEMORY) {
-            throw new IllegalArgumentException(work.label() + ": " + count + " (expected: at least 1)");
+        if (count < 1 && type != WorkloadType.MEMORY) {
+            throw new IllegalArgumentException(type.label() + ": " + count + " (expected: at least 1)");
         }
         if (connections < 1) {
             throw new IllegalArgumentException("connections: " + connections + " (expected: at least 1)");
@@ -40,18 +40,18 @@ public record Job(Work work, int count, int connections) {
             throw new IllegalArgumentException(
                     "workload: \"" + text + "\" (expected: a name, or NAME@NUMBER, or NAME@NUMBER/CONNECTIONS)");
         }
-        Work work = Work.of(parts.group(1));
-        int usual = work.usual() == 0 ? clients : work.usual();
+        WorkloadType type = WorkloadType.of(parts.group(1));
+        int usual = type.defaultSize() == 0 ? clients : type.defaultSize();
         int count = parts.group(2) == null ? usual : Integer.parseInt(parts.group(2));
-        int most = work.counts() == Work.Counts.CLIENTS ? Math.min(count, connections) : connections;
-        return new Job(work, count, parts.group(3) == null ? Math.max(1, most) : Integer.parseInt(parts.group(3)));
+        int most = type.sizeUnit() == WorkloadType.SizeUnit.CLIENTS ? Math.min(count, connections) : connections;
+        return new Job(type, count, parts.group(3) == null ? Math.max(1, most) : Integer.parseInt(parts.group(3)));
     }
 
     /** Returns the number of logical clients, each with one operation in flight. */
     public int clients() {
-        return switch (work) {
-            case WATCH, WATCH_DELAY -> WATCHED_PUTTERS;
-            case PUT_IDLE_WATCHES, PUT_KEYS -> PUTTERS;
+        return switch (type) {
+            case WATCH, WATCH_DELAY -> WATCH_WRITERS;
+            case PUT_IDLE_WATCHES, PUT_KEYS -> WRITERS;
             case READ_PAGES, CONFIG_PUSH -> 1;
             default -> count;
         };
@@ -59,20 +59,20 @@ public record Job(Work work, int count, int connections) {
 
     /** Returns the number of watches that are open during the job. */
     public int watchers() {
-        return work.counts() == Work.Counts.WATCHERS ? count : 0;
+        return type.sizeUnit() == WorkloadType.SizeUnit.WATCHERS ? count : 0;
     }
 
     /** Returns a label such as "put, 64 clients / 8 connections". */
     public String label() {
-        String number = count + " " + (count == 1 ? singular() : work.counts().word());
-        if (work.stage() == Stage.EVENT) {
-            return work.counts() == Work.Counts.CLIENTS ? work.label() : work.label() + ", " + number;
+        String number = count + " " + (count == 1 ? singular() : type.sizeUnit().plural());
+        if (type.stage() == Stage.EVENT) {
+            return type.sizeUnit() == WorkloadType.SizeUnit.CLIENTS ? type.label() : type.label() + ", " + number;
         }
-        return work.label() + ", " + number + " / " + connections + (connections == 1 ? " connection" : " connections");
+        return type.label() + ", " + number + " / " + connections + (connections == 1 ? " connection" : " connections");
     }
 
     private String singular() {
-        String word = work.counts().word();
+        String word = type.sizeUnit().plural();
         return word.substring(0, word.length() - 1);
     }
 }

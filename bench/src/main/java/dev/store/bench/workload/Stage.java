@@ -1,4 +1,4 @@
-package dev.store.bench.work;
+package dev.store.bench.workload;
 
 /** The state of the cluster on which a workload is measured. The workloads of one stage share a cluster. */
 public enum Stage {

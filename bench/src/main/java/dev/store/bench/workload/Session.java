@@ -1,4 +1,4 @@
-package dev.store.bench.work;
+package dev.store.bench.workload;
 
 import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadSettings;
@@ -16,23 +16,23 @@ public interface Session extends AutoCloseable {
     void preload(LoadSettings settings);
 
     /** Writes a probe key over the given connection, with a timeout. */
-    CompletableFuture<?> put(int connection, Duration patience);
+    CompletableFuture<?> put(int connection, Duration timeout);
 
     /** Reads the local, possibly stale state of the node behind the given connection, with a timeout. */
-    CompletableFuture<?> read(int connection, Duration patience);
+    CompletableFuture<?> read(int connection, Duration timeout);
 
     /** Returns the lease expiry benchmark, or empty if the system has no equivalent. */
-    Optional<Lapse> lapse();
+    Optional<MassExpiry> massExpiry();
 
     @Override
     void close();
 
     /** Many leases with one key each, which all expire at about the same time. */
-    interface Lapse {
+    interface MassExpiry {
         /** Creates the leases, and returns the earliest {@link System#nanoTime} at which one of them can expire. */
         long prepare(int leases);
 
         /** Returns the number of keys that still exist. */
-        long left();
+        long remainingKeys();
     }
 }
