@@ -2,8 +2,8 @@ package dev.store.bench;
 
 import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.load.Connections;
+import dev.store.bench.xds.EndpointWriter;
 import dev.store.bench.xds.ProxyFleet;
-import dev.store.bench.xds.Registrar;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,7 +39,7 @@ final class XdsCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (CliCluster cluster = CliCluster.start(Checkout.find(), false);
                 Connections writers = new Connections(cluster.endpoints(), 4, 1)) {
-            Registrar registrar = new Registrar(writers, services);
+            EndpointWriter registrar = new EndpointWriter(writers, services);
             registrar.register(endpoints);
             try (ProxyFleet fleet = new ProxyFleet(
                     registrar,
@@ -47,8 +47,8 @@ final class XdsCommand implements Callable<Integer> {
                     cluster.pids().get(0),
                     proxies,
                     Math.min(proxies, followers))) {
-                fleet.changeOthers(warmUp);
-                double without = fleet.changeOthers(changes);
+                fleet.changeUnsubscribed(warmUp);
+                double without = fleet.changeUnsubscribed(changes);
                 System.out.println(fleet.connect());
                 var unused = fleet.change(warmUp);
                 System.out.println(fleet.change(changes));
@@ -56,7 +56,7 @@ final class XdsCommand implements Callable<Integer> {
                         Locale.ROOT,
                         "a change without subscribers takes %.2f ms of the member's CPU time; %.2f ms"
                                 + " before the proxies connected%n",
-                        fleet.changeOthers(changes),
+                        fleet.changeUnsubscribed(changes),
                         without);
                 System.out.println(fleet.reconnect());
             }

@@ -48,15 +48,15 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
     }
 
     /** The version, nonce, resource count and size of a {@code DiscoveryResponse}. */
-    record Answer(String version, String nonce, int resources, int bytes) {}
+    record Response(String version, String nonce, int resources, int bytes) {}
 
-    static final MethodDescriptor<EndpointRequest, Answer> METHOD =
-            MethodDescriptor.<EndpointRequest, Answer>newBuilder()
+    static final MethodDescriptor<EndpointRequest, Response> METHOD =
+            MethodDescriptor.<EndpointRequest, Response>newBuilder()
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                     .setFullMethodName(
                             "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources")
-                    .setRequestMarshaller(new Requests())
-                    .setResponseMarshaller(new Answers())
+                    .setRequestMarshaller(new RequestMarshaller())
+                    .setResponseMarshaller(new ResponseMarshaller())
                     .build();
 
     private byte[] encoded() {
@@ -80,7 +80,7 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
         }
     }
 
-    private static final class Requests implements MethodDescriptor.Marshaller<EndpointRequest> {
+    private static final class RequestMarshaller implements MethodDescriptor.Marshaller<EndpointRequest> {
         @Override
         public InputStream stream(EndpointRequest request) {
             return new ByteArrayInputStream(request.encoded());
@@ -92,14 +92,14 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
         }
     }
 
-    private static final class Answers implements MethodDescriptor.Marshaller<Answer> {
+    private static final class ResponseMarshaller implements MethodDescriptor.Marshaller<Response> {
         @Override
-        public InputStream stream(Answer answer) {
+        public InputStream stream(Response response) {
             throw new UnsupportedOperationException("responses are only parsed");
         }
 
         @Override
-        public Answer parse(InputStream stream) {
+        public Response parse(InputStream stream) {
             try {
                 int bytes = stream.available();
                 CodedInputStream in = CodedInputStream.newInstance(stream);
@@ -117,7 +117,7 @@ record EndpointRequest(String node, String version, String nonce, Names names) {
                         default -> in.skipField(tag);
                     }
                 }
-                return new Answer(version, nonce, resources, bytes);
+                return new Response(version, nonce, resources, bytes);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -1,7 +1,7 @@
 package dev.store.bench.xds;
 
-import dev.store.bench.xds.EndpointRequest.Answer;
 import dev.store.bench.xds.EndpointRequest.Names;
+import dev.store.bench.xds.EndpointRequest.Response;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
@@ -17,18 +17,18 @@ final class Proxy {
     private final String name;
     private final Set<String> services;
     private final Names names;
-    private final BiConsumer<Proxy, Answer> told;
+    private final BiConsumer<Proxy, Response> listener;
     private volatile @Nullable Stream open;
 
-    /** Creates a proxy that passes each response to {@code told}. */
-    Proxy(String name, List<String> services, BiConsumer<Proxy, Answer> told) {
+    /** Creates a proxy that passes each response to {@code listener}. */
+    Proxy(String name, List<String> services, BiConsumer<Proxy, Response> listener) {
         this.name = name;
         this.services = Set.copyOf(services);
         this.names = Names.of(services);
-        this.told = told;
+        this.listener = listener;
     }
 
-    boolean follows(String service) {
+    boolean subscribesTo(String service) {
         return services.contains(service);
     }
 
@@ -47,21 +47,21 @@ final class Proxy {
     }
 
     /** Detaches from the stream, so that closing the connection is not reported as an error. */
-    void forget() {
+    void detach() {
         open = null;
     }
 
-    private final class Stream implements StreamObserver<Answer> {
+    private final class Stream implements StreamObserver<Response> {
         private volatile @Nullable StreamObserver<EndpointRequest> requests;
         private final AtomicInteger resources = new AtomicInteger();
 
         @Override
-        public void onNext(Answer answer) {
+        public void onNext(Response response) {
             StreamObserver<EndpointRequest> to = requests;
             if (open == this && to != null) {
-                resources.addAndGet(answer.resources());
-                told.accept(Proxy.this, answer);
-                to.onNext(new EndpointRequest(name, answer.version(), answer.nonce(), names));
+                resources.addAndGet(response.resources());
+                listener.accept(Proxy.this, response);
+                to.onNext(new EndpointRequest(name, response.version(), response.nonce(), names));
             }
         }
 

@@ -4,7 +4,7 @@ import dev.store.bench.load.Connections;
 import dev.store.bench.stats.Latency;
 import dev.store.bench.stats.LiveHeap;
 import dev.store.bench.stats.ProcessStats;
-import dev.store.bench.xds.EndpointRequest.Answer;
+import dev.store.bench.xds.EndpointRequest.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  * member.
  */
 public final class ProxyFleet implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int FIRST_PORT = 1_000;
     private static final int LAST_PORT = 60_000;
 
-    private final Registrar registrar;
+    private final EndpointWriter registrar;
     private final String member;
     private final long process;
     private final List<Proxy> proxies = new ArrayList<>();
-    private final AtomicLong strangers = new AtomicLong();
-    private final AtomicLong strangersBytes = new AtomicLong();
-    private volatile @Nullable Change change;
+    private final AtomicLong unrelatedResponses = new AtomicLong();
+    private final AtomicLong unrelatedBytes = new AtomicLong();
+    private volatile @Nullable ChangeTracker change;
     private @Nullable Connections connections;
     private int port = FIRST_PORT;
 
@@ -40,20 +40,20 @@ public final class ProxyFleet implements AutoCloseable {
      *
      * @param member the member's host:port
      * @param process the member's process id
-     * @param followers the number of proxies that subscribe to each service
+     * @param subscribers the number of proxies that subscribe to each service
      */
-    public ProxyFleet(Registrar registrar, String member, long process, int count, int followers) {
+    public ProxyFleet(EndpointWriter registrar, String member, long process, int count, int subscribers) {
         this.registrar = registrar;
         this.member = member;
         this.process = process;
         int services = registrar.services();
-        int each = Math.max(1, Math.min(services, (int) ((long) services * followers / count)));
+        int each = Math.max(1, Math.min(services, (int) ((long) services * subscribers / count)));
         for (int i = 0; i < count; i++) {
-            List<String> followed = new ArrayList<>();
+            List<String> subscribed = new ArrayList<>();
             for (int k = 0; k < each; k++) {
-                followed.add(Registrar.service((int) (((long) i * each + k) % services)));
+                subscribed.add(EndpointWriter.service((int) (((long) i * each + k) % services)));
             }
-            proxies.add(new Proxy("proxy-" + i, followed, this::told));
+            proxies.add(new Proxy("proxy-" + i, subscribed, this::onResponse));
         }
     }
 
@@ -80,38 +80,38 @@ public final class ProxyFleet implements AutoCloseable {
         for (int i = 0; i < proxies.size(); i++) {
             proxies.get(i).connect(opened.of(i));
         }
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!proxies.stream().allMatch(Proxy::isComplete)) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("not all proxies received their services within " + PATIENCE);
+                throw new IllegalStateException("not all proxies received their services within " + TIMEOUT);
             }
             TimeUnit.MILLISECONDS.sleep(5);
         }
     }
 
-    private void told(Proxy proxy, Answer answer) {
-        Change now = change;
-        if (now != null && !now.told(proxy)) {
-            strangers.incrementAndGet();
-            strangersBytes.addAndGet(answer.bytes());
+    private void onResponse(Proxy proxy, Response response) {
+        ChangeTracker now = change;
+        if (now != null && !now.received(proxy)) {
+            unrelatedResponses.incrementAndGet();
+            unrelatedBytes.addAndGet(response.bytes());
         }
     }
 
     /** Changes one endpoint at a time, and returns a report of the delays until its subscribers receive it. */
     public String change(int changes) {
         Histogram times = new ConcurrentHistogram(3);
-        strangers.set(0);
-        strangersBytes.set(0);
+        unrelatedResponses.set(0);
+        unrelatedBytes.set(0);
         ProcessStats before = ProcessStats.of(List.of(process));
         for (int i = 0; i < changes; i++) {
             int endpoint = i % registrar.services();
-            String service = Registrar.service(endpoint);
-            int followers = (int)
-                    proxies.stream().filter(proxy -> proxy.follows(service)).count();
-            Change next = new Change(service, followers, times);
+            String service = EndpointWriter.service(endpoint);
+            int subscribers = (int)
+                    proxies.stream().filter(proxy -> proxy.subscribesTo(service)).count();
+            ChangeTracker next = new ChangeTracker(service, subscribers, times);
             change = next;
             var unused = registrar.register(service, endpoint, nextPort()).join();
-            next.known().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            next.delivered().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         }
         change = null;
         Latency latency = Latency.of(times);
@@ -126,8 +126,8 @@ public final class ProxyFleet implements AutoCloseable {
                 latency.p99() / 1e3,
                 latency.max() / 1e3,
                 ProcessStats.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes,
-                strangers.get(),
-                strangersBytes.get());
+                unrelatedResponses.get(),
+                unrelatedBytes.get());
     }
 
     /** Returns a port that differs from each endpoint's current one, so that the registration is a change. */
@@ -137,7 +137,7 @@ public final class ProxyFleet implements AutoCloseable {
     }
 
     /** Changes an endpoint that has no subscribers, and returns the member's CPU time per change in milliseconds. */
-    public double changeOthers(int changes) {
+    public double changeUnsubscribed(int changes) {
         ProcessStats before = ProcessStats.of(List.of(process));
         for (int i = 0; i < changes; i++) {
             var unused = registrar.register("unfollowed", 0, nextPort()).join();
@@ -180,7 +180,7 @@ public final class ProxyFleet implements AutoCloseable {
     /** Closes all connections. */
     @Override
     public void close() {
-        proxies.forEach(Proxy::forget);
+        proxies.forEach(Proxy::detach);
         Connections open = connections;
         connections = null;
         if (open != null) {

@@ -14,15 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /** Makes the writes of the xDS benchmark: registrations of endpoints, and unrelated puts. */
-public final class Registrar {
-    private static final int AT_ONCE = 256;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+public final class EndpointWriter {
+    private static final int MAX_IN_FLIGHT = 256;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Connections writers;
     private final int services;
 
     /** Creates a writer for {@code services} services, which are named by {@link #service}. */
-    public Registrar(Connections writers, int services) {
+    public EndpointWriter(Connections writers, int services) {
         this.writers = writers;
         this.services = services;
     }
@@ -37,12 +37,12 @@ public final class Registrar {
 
     /** Registers endpoints, spread over all services. */
     public void register(int endpoints) throws InterruptedException {
-        Semaphore room = new Semaphore(AT_ONCE);
+        Semaphore room = new Semaphore(MAX_IN_FLIGHT);
         for (int i = 0; i < endpoints; i++) {
             room.acquire();
             var unused = register(service(i % services), i, 80).whenComplete((done, failure) -> room.release());
         }
-        room.acquire(AT_ONCE);
+        room.acquire(MAX_IN_FLIGHT);
     }
 
     /** Registers an endpoint, or changes its port. */
@@ -59,7 +59,7 @@ public final class Registrar {
                                         + (endpoint & 255))
                                 .addPorts(Port.newBuilder().setNumber(port)))
                         .build(),
-                PATIENCE);
+                TIMEOUT);
     }
 
     /** Puts a key, and returns the latency in nanoseconds. */
@@ -72,7 +72,7 @@ public final class Registrar {
                         PutRequest.newBuilder()
                                 .setPut(Put.newBuilder().setKey(key).setValue(key))
                                 .build(),
-                        PATIENCE)
+                        TIMEOUT)
                 .join();
         return System.nanoTime() - start;
     }
