@@ -17,11 +17,11 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** The ZooKeeper key-value operations. Each key is a znode below the root. */
 final class ZookeeperKv {
-    private final Handles handles;
+    private final SessionPool handles;
     private final LoadSettings settings;
     private final DataGenerator data;
 
-    ZookeeperKv(Handles handles, LoadSettings settings) {
+    ZookeeperKv(SessionPool handles, LoadSettings settings) {
         this.handles = handles;
         this.settings = settings;
         this.data = new DataGenerator(settings);
@@ -34,7 +34,7 @@ final class ZookeeperKv {
                         nextPath(),
                         data.value().toByteArray(),
                         -1,
-                        (code, path, context, stat) -> Answers.tell(code, done),
+                        (code, path, context, stat) -> ResultCodes.complete(code, done),
                         null));
         return new Workload() {
             @Override
@@ -71,7 +71,7 @@ final class ZookeeperKv {
                 // A session's requests are processed in order, so there is no need to wait for the sync.
                 handle.sync(key, (code, path, context) -> {}, null);
             }
-            AsyncCallback.DataCallback read = (code, path, context, bytes, stat) -> Answers.tell(code, done);
+            AsyncCallback.DataCallback read = (code, path, context, bytes, stat) -> ResultCodes.complete(code, done);
             handle.getData(key, false, read, null);
         };
     }
@@ -92,11 +92,11 @@ final class ZookeeperKv {
                 .multi(
                         creations,
                         (code, path, context, outcomes) -> {
-                            if (Answers.isOk(code)) {
+                            if (ResultCodes.isOk(code)) {
                                 created.complete(true);
                             } else {
                                 created.completeExceptionally(
-                                        new IllegalStateException("multi: " + Answers.name(code) + " (expected: OK)"));
+                                        new IllegalStateException("multi: " + ResultCodes.name(code) + " (expected: OK)"));
                             }
                         },
                         null);

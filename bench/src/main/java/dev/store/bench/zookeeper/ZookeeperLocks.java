@@ -16,12 +16,12 @@ import org.apache.zookeeper.ZooKeeper;
  * every other contender watches its predecessor.
  */
 final class ZookeeperLocks implements Workload {
-    private final Handles handles;
+    private final SessionPool handles;
     private final int clients;
     private final boolean contended;
     private final LockGrantTimer handOver;
 
-    ZookeeperLocks(Handles handles, int clients, boolean contended, LatencyRecorder timings) {
+    ZookeeperLocks(SessionPool handles, int clients, boolean contended, LatencyRecorder timings) {
         this.handles = handles;
         this.clients = clients;
         this.contended = contended;
@@ -85,24 +85,24 @@ final class ZookeeperLocks implements Workload {
                     ZooDefs.Ids.OPEN_ACL_UNSAFE,
                     CreateMode.EPHEMERAL_SEQUENTIAL,
                     (code, path, context, name) -> {
-                        if (Answers.isOk(code)) {
-                            look(name);
+                        if (ResultCodes.isOk(code)) {
+                            listContenders(name);
                         } else {
-                            done.failed(Answers.name(code));
+                            done.failed(ResultCodes.name(code));
                         }
                     },
                     null);
         }
 
-        private void look(String own) {
+        private void listContenders(String own) {
             handle.getChildren(
                     parent,
                     false,
                     (code, path, context, children) -> {
-                        if (Answers.isOk(code)) {
+                        if (ResultCodes.isOk(code)) {
                             holdOrWait(own, children);
                         } else {
-                            done.failed(Answers.name(code));
+                            done.failed(ResultCodes.name(code));
                         }
                     },
                     null);
@@ -117,12 +117,12 @@ final class ZookeeperLocks implements Workload {
             if (before.isEmpty()) {
                 handOver.granted(askedNanos);
                 handOver.releasing();
-                handle.delete(own, -1, (code, path, context) -> Answers.tell(code, done), null);
+                handle.delete(own, -1, (code, path, context) -> ResultCodes.complete(code, done), null);
                 return;
             }
             Watcher watcher = event -> {
                 if (event.getType() == Watcher.Event.EventType.NodeDeleted) {
-                    look(own);
+                    listContenders(own);
                 }
             };
             handle.exists(
@@ -132,9 +132,9 @@ final class ZookeeperLocks implements Workload {
                         // The predecessor is already gone. Its watch would fire only if it were created again, which
                         // never happens.
                         if (code == KeeperException.Code.NONODE.intValue()) {
-                            look(own);
-                        } else if (!Answers.isOk(code)) {
-                            done.failed(Answers.name(code));
+                            listContenders(own);
+                        } else if (!ResultCodes.isOk(code)) {
+                            done.failed(ResultCodes.name(code));
                         }
                     },
                     null);

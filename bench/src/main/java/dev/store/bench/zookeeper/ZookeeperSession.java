@@ -22,12 +22,12 @@ public final class ZookeeperSession implements Session {
     private static final byte[] RECORD = new byte[200];
 
     private final List<String> endpoints;
-    private final Handles handles;
+    private final SessionPool handles;
 
     /** Opens one session per connection, spread over the nodes. */
     public ZookeeperSession(List<String> endpoints, int connections) {
         this.endpoints = List.copyOf(endpoints);
-        this.handles = new Handles(endpoints, connections);
+        this.handles = new SessionPool(endpoints, connections);
     }
 
     @Override
@@ -57,7 +57,7 @@ public final class ZookeeperSession implements Session {
     }
 
     private Optional<Workload> watch(Job job, LoadSettings settings, LoadDriver driver) {
-        if (job.count() > ZookeeperWatches.MOST) {
+        if (job.count() > ZookeeperWatches.MAX_WATCHERS) {
             return Optional.empty();
         }
         return Optional.of(new FanOutWorkload(
@@ -73,11 +73,11 @@ public final class ZookeeperSession implements Session {
                         ZooDefs.Ids.OPEN_ACL_UNSAFE,
                         CreateMode.EPHEMERAL,
                         (code, path, context, made) -> {
-                            if (Answers.isOk(code)) {
+                            if (ResultCodes.isOk(code)) {
                                 handles.of(client)
-                                        .delete(path, -1, (last, gone, same) -> Answers.tell(last, done), null);
+                                        .delete(path, -1, (last, gone, same) -> ResultCodes.complete(last, done), null);
                             } else {
-                                done.failed(Answers.name(code));
+                                done.failed(ResultCodes.name(code));
                             }
                         },
                         null);
@@ -90,23 +90,23 @@ public final class ZookeeperSession implements Session {
     }
 
     @Override
-    public CompletableFuture<?> put(int connection, Duration patience) {
-        Outcome outcome = new Outcome(patience);
+    public CompletableFuture<?> put(int connection, Duration timeout) {
+        Outcome outcome = new Outcome(timeout);
         handles.of(connection)
                 .create(
                         "/probe-",
                         RECORD,
                         ZooDefs.Ids.OPEN_ACL_UNSAFE,
                         CreateMode.PERSISTENT_SEQUENTIAL,
-                        (code, path, context, name) -> Answers.tell(code, outcome),
+                        (code, path, context, name) -> ResultCodes.complete(code, outcome),
                         null);
         return outcome.future;
     }
 
     @Override
-    public CompletableFuture<?> read(int connection, Duration patience) {
-        Outcome outcome = new Outcome(patience);
-        AsyncCallback.DataCallback read = (code, path, context, bytes, stat) -> Answers.tell(code, outcome);
+    public CompletableFuture<?> read(int connection, Duration timeout) {
+        Outcome outcome = new Outcome(timeout);
+        AsyncCallback.DataCallback read = (code, path, context, bytes, stat) -> ResultCodes.complete(code, outcome);
         handles.of(connection).getData("/", false, read, null);
         return outcome.future;
     }
@@ -125,8 +125,8 @@ public final class ZookeeperSession implements Session {
     private static final class Outcome implements Operation.Callback {
         private final CompletableFuture<Boolean> future;
 
-        Outcome(Duration patience) {
-            future = new CompletableFuture<Boolean>().orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS);
+        Outcome(Duration timeout) {
+            future = new CompletableFuture<Boolean>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         @Override

@@ -6,11 +6,11 @@ import org.apache.zookeeper.Watcher;
 
 /** The ZooKeeper watch creation workload: each client adds and removes a persistent watch on its own path. */
 final class ZookeeperWatchCycles {
-    private static final Watcher NOBODY = event -> {};
+    private static final Watcher NO_OP_WATCHER = event -> {};
 
-    private final Handles handles;
+    private final SessionPool handles;
 
-    ZookeeperWatchCycles(Handles handles) {
+    ZookeeperWatchCycles(SessionPool handles) {
         this.handles = handles;
     }
 
@@ -19,13 +19,13 @@ final class ZookeeperWatchCycles {
         handles.of(client)
                 .addWatch(
                         path,
-                        NOBODY,
+                        NO_OP_WATCHER,
                         AddWatchMode.PERSISTENT,
                         (code, asked, context) -> {
-                            if (Answers.isOk(code)) {
+                            if (ResultCodes.isOk(code)) {
                                 remove(client, path, done);
                             } else {
-                                done.failed(Answers.name(code));
+                                done.failed(ResultCodes.name(code));
                             }
                         },
                         null);
@@ -35,10 +35,10 @@ final class ZookeeperWatchCycles {
         handles.of(client)
                 .removeWatches(
                         path,
-                        NOBODY,
+                        NO_OP_WATCHER,
                         Watcher.WatcherType.Any,
                         false,
-                        (code, asked, context) -> Answers.tell(code, done),
+                        (code, asked, context) -> ResultCodes.complete(code, done),
                         null);
     }
 }

@@ -21,25 +21,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class ZookeeperWatches implements FanOutWorkload.Protocol {
     /** The maximum number of watchers, because each session uses two client threads. */
-    static final int MOST = 1_000;
+    static final int MAX_WATCHERS = 1_000;
 
     private static final String PARENT = "/watched";
 
     private final List<String> endpoints;
-    private final Handles putters;
+    private final SessionPool writers;
     private final int clients;
-    private @Nullable Handles watchers;
+    private @Nullable SessionPool watchers;
 
-    ZookeeperWatches(List<String> endpoints, Handles putters, int clients) {
+    ZookeeperWatches(List<String> endpoints, SessionPool writers, int clients) {
         this.endpoints = endpoints;
-        this.putters = putters;
+        this.writers = writers;
         this.clients = clients;
     }
 
     @Override
     public void watch(int count, FanOutWorkload.WatchListener arrivals) {
         createNodes();
-        Handles sessions = new Handles(endpoints, count);
+        SessionPool sessions = new SessionPool(endpoints, count);
         watchers = sessions;
         sessions.awaitConnected();
         Watcher watcher = event -> {
@@ -56,10 +56,10 @@ final class ZookeeperWatches implements FanOutWorkload.Protocol {
                     watcher,
                     AddWatchMode.PERSISTENT_RECURSIVE,
                     (code, path, context) -> {
-                        if (Answers.isOk(code)) {
+                        if (ResultCodes.isOk(code)) {
                             arrivals.opened();
                         } else {
-                            arrivals.failed(Answers.name(code));
+                            arrivals.failed(ResultCodes.name(code));
                         }
                     },
                     null);
@@ -68,18 +68,18 @@ final class ZookeeperWatches implements FanOutWorkload.Protocol {
 
     @Override
     public void put(int client, ByteString value, Operation.Callback done) {
-        putters.of(client)
+        writers.of(client)
                 .setData(
                         path(client),
                         value.toByteArray(),
                         -1,
-                        (code, path, context, stat) -> Answers.tell(code, done),
+                        (code, path, context, stat) -> ResultCodes.complete(code, done),
                         null);
     }
 
     @Override
     public void close() {
-        Handles open = watchers;
+        SessionPool open = watchers;
         if (open != null) {
             open.close();
         }
@@ -103,14 +103,14 @@ final class ZookeeperWatches implements FanOutWorkload.Protocol {
 
     /** Creates a znode unless an earlier run left it. All requests use one session, so the parent is created first. */
     private void create(String path, CountDownLatch created) {
-        putters.of(0)
+        writers.of(0)
                 .create(
                         path,
                         new byte[0],
                         ZooDefs.Ids.OPEN_ACL_UNSAFE,
                         CreateMode.PERSISTENT,
                         (code, asked, context, name) -> {
-                            if (Answers.isOk(code) || code == KeeperException.Code.NODEEXISTS.intValue()) {
+                            if (ResultCodes.isOk(code) || code == KeeperException.Code.NODEEXISTS.intValue()) {
                                 created.countDown();
                             }
                         },

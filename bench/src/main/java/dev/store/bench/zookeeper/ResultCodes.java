@@ -4,8 +4,8 @@ import dev.store.bench.load.Operation;
 import org.apache.zookeeper.KeeperException;
 
 /** Converts ZooKeeper result codes to operation outcomes. */
-final class Answers {
-    private Answers() {}
+final class ResultCodes {
+    private ResultCodes() {}
 
     static boolean isOk(int code) {
         return code == KeeperException.Code.OK.intValue();
@@ -18,7 +18,7 @@ final class Answers {
     }
 
     /** Completes an operation with the result of its last request. */
-    static void tell(int code, Operation.Callback done) {
+    static void complete(int code, Operation.Callback done) {
         if (isOk(code)) {
             done.succeeded();
         } else {

@@ -10,7 +10,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
 /** A pool of ZooKeeper sessions, each on its own connection, spread over the nodes. */
-final class Handles implements AutoCloseable {
+final class SessionPool implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final long CONNECT_SECONDS = 60;
 
@@ -18,7 +18,7 @@ final class Handles implements AutoCloseable {
     private final CountDownLatch connected;
 
     /** Opens {@code count} sessions, assigned to the nodes round-robin, without waiting for them to connect. */
-    Handles(List<String> endpoints, int count) {
+    SessionPool(List<String> endpoints, int count) {
         connected = new CountDownLatch(count);
         for (int i = 0; i < count; i++) {
             handles.add(open(endpoints.get(i % endpoints.size())));
