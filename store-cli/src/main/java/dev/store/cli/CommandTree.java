@@ -60,36 +60,36 @@ final class CommandTree {
     private static final String SHARED_SECTION = "sharedOptions";
 
     /** The top-level commands and command groups by name, in the order in which the help lists them. */
-    private static final Map<String, Function<Context, Object>> BRANCHES = branches();
+    private static final Map<String, Function<Context, Object>> TOP_LEVEL_COMMANDS = topLevelCommands();
 
     private CommandTree() {}
 
     /** Runs a command line and returns its exit code. */
     static int execute(String[] args, Context context) {
-        String[] words = FirstWords.understood(args);
+        String[] words = CommandAliases.expand(args);
         // Building all commands takes longer than running one. Only completion, help and suggestions need them all.
-        boolean one = words.length > 0 && BRANCHES.containsKey(words[0]) && !words[0].equals("completion");
-        return build(one ? List.of(words[0]) : BRANCHES.keySet(), context).execute(words);
+        boolean one = words.length > 0 && TOP_LEVEL_COMMANDS.containsKey(words[0]) && !words[0].equals("completion");
+        return build(one ? List.of(words[0]) : TOP_LEVEL_COMMANDS.keySet(), context).execute(words);
     }
 
     /** Builds the tree with all commands. */
     static CommandLine build(Context context) {
-        return build(BRANCHES.keySet(), context);
+        return build(TOP_LEVEL_COMMANDS.keySet(), context);
     }
 
     /** Builds the tree with only these top-level commands. */
     static CommandLine build(Collection<String> names, Context context) {
         CommandLine root = new CommandLine(new RootCommand(context));
-        BRANCHES.forEach((name, branch) -> {
+        TOP_LEVEL_COMMANDS.forEach((name, branch) -> {
             if (names.contains(name)) {
                 root.addSubcommand(name, branch.apply(context));
             }
         });
-        arrange(root, context);
+        configure(root, context);
         return root;
     }
 
-    private static Map<String, Function<Context, Object>> branches() {
+    private static Map<String, Function<Context, Object>> topLevelCommands() {
         Map<String, Function<Context, Object>> all = new LinkedHashMap<>();
         all.put("get", GetCommand::new);
         all.put("put", PutCommand::new);
@@ -128,7 +128,7 @@ final class CommandTree {
         return all;
     }
 
-    private static void arrange(CommandLine root, Context context) {
+    private static void configure(CommandLine root, Context context) {
         root.setColorScheme(Help.defaultColorScheme(context.terminal().colours() ? Ansi.ON : Ansi.OFF));
         root.setUsageHelpWidth(
                 Math.max(HELP_COLUMNS_MIN, Math.min(context.terminal().columns(), HELP_COLUMNS_MAX)));
@@ -196,11 +196,11 @@ final class CommandTree {
         options.sort(Comparator.comparingInt(OptionSpec::order));
         Help.Layout layout = help.createDefaultLayout(options, List.of(), help.colorScheme());
         layout.addOptions(options, help.createDefaultParamLabelRenderer());
-        String heading = shared && hasOwn(help) ? "Connection and output:" : "Options:";
+        String heading = shared && hasSpecificOptions(help) ? "Connection and output:" : "Options:";
         return System.lineSeparator() + help.colorScheme().text(heading) + System.lineSeparator() + layout;
     }
 
-    private static boolean hasOwn(Help help) {
+    private static boolean hasSpecificOptions(Help help) {
         for (OptionSpec option : help.commandSpec().options()) {
             if (option.order() < SHARED_ORDER) {
                 return true;

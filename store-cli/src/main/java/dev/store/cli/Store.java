@@ -34,13 +34,13 @@ public final class Store {
 
     /** Runs one command and returns its exit code. */
     public static int run(String[] args, Context context) {
-        String trouble = TypedArguments.trouble(args, Path.of("/proc/self/cmdline"));
+        String trouble = ArgumentEncodingCheck.findError(args, Path.of("/proc/self/cmdline"));
         if (trouble != null) {
             context.err().println("store: " + trouble);
             return ExitCode.USAGE;
         }
         try {
-            @Nullable Callable<Integer> fast = FastLane.parse(args, context);
+            @Nullable Callable<Integer> fast = FastPathParser.parse(args, context);
             return fast != null ? fast.call() : CommandTree.execute(args, context);
         } catch (Exception e) {
             context.err().println("store: internal error: " + e);

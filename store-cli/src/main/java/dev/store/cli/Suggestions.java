@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Computes the "Did you mean" suggestions for an unknown command or option. */
 final class Suggestions {
     /** Maps the command names of other tools to the equivalent Store commands. */
-    private static final Map<String, String> ELSEWHERE = Map.ofEntries(
+    private static final Map<String, String> SYNONYMS = Map.ofEntries(
             Map.entry("list", "range"),
             Map.entry("ls", "range"),
             Map.entry("scan", "range"),
@@ -39,17 +39,17 @@ final class Suggestions {
     /** Returns up to two subcommands or options that are closest to the unknown word. */
     static List<String> of(CommandSpec command, String word) {
         String typed = word.toLowerCase(Locale.ROOT);
-        String elsewhere = command.parent() == null ? ELSEWHERE.get(typed) : null;
-        if (elsewhere != null) {
-            return List.of(elsewhere);
+        String synonym = command.parent() == null ? SYNONYMS.get(typed) : null;
+        if (synonym != null) {
+            return List.of(synonym);
         }
         List<String> names = new ArrayList<>(
                 typed.startsWith("-")
                         ? command.optionsMap().keySet()
                         : command.subcommands().keySet());
-        int most = Math.max(1, typed.length() / 3);
+        int maxDistance = Math.max(1, typed.length() / 3);
         names.removeIf(
-                name -> EditDistance.between(typed, name) > most && !(typed.length() > 2 && name.startsWith(typed)));
+                name -> EditDistance.between(typed, name) > maxDistance && !(typed.length() > 2 && name.startsWith(typed)));
         names.sort(Comparator.<String>comparingInt(name -> EditDistance.between(typed, name))
                 .thenComparing(name -> name));
         return names.isEmpty()

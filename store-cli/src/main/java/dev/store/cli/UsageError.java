@@ -80,9 +80,9 @@ final class UsageError {
         if (type == boolean.class) {
             return "true or false";
         }
-        Matcher said = EXPECTED.matcher(String.valueOf(e.getMessage()));
-        if (said.find()) {
-            return String.valueOf(said.group(1));
+        Matcher matcher = EXPECTED.matcher(String.valueOf(e.getMessage()));
+        if (matcher.find()) {
+            return String.valueOf(matcher.group(1));
         }
         boolean tooLarge = FastNumbers.isLong(String.valueOf(e.getValue()));
         return tooLarge ? "a whole number of at most " + Integer.MAX_VALUE : "a whole number";

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
                 + " exit code is still 0.",
         footer = {"", "Examples:", "  store version", "  store version --client"})
 final class VersionCommand extends CallCommand {
-    private static final long USUAL_MILLIS_OF_EACH = 1_000;
+    private static final long DEFAULT_MILLIS_PER_MEMBER = 1_000;
 
     @Option(names = "--client", order = 1, description = "Show only the client version; do not contact the cluster.")
     boolean clientOnly;
@@ -67,7 +67,7 @@ final class VersionCommand extends CallCommand {
         List<Endpoint> endpoints = cluster.endpoints(context.environment());
         for (Endpoint endpoint : endpoints) {
             try (Calls each =
-                    calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), USUAL_MILLIS_OF_EACH))) {
+                    calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
                 versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {
                 // Members that do not respond are omitted.

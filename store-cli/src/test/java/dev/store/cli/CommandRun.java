@@ -27,7 +27,7 @@ public final class CommandRun {
         return this;
     }
 
-    public CommandRun typing(String input) {
+    public CommandRun withInput(String input) {
         in = input.getBytes(StandardCharsets.UTF_8);
         return this;
     }

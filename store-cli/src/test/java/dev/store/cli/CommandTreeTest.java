@@ -50,7 +50,7 @@ class CommandTreeTest {
     }
 
     @Test
-    void theLauncherGivesEveryStreamingCommandTheJarsThatOnlyTheseNeed() throws IOException {
+    void launcherAddsTheStreamingJarsForEveryStreamingCommand() throws IOException {
         List<CommandLine> all = new ArrayList<>();
         collect(CommandTree.build(new CommandRun().context()), all);
         String launcher = Files.readString(Path.of("..", "bin", "store"));
@@ -74,7 +74,7 @@ class CommandTreeTest {
     }
 
     @Test
-    void wordsToChooseFromMayBeInCapitals() {
+    void enumArgumentsAreCaseInsensitive() {
         CommandRun run = new CommandRun().run("completion", "BASH");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
@@ -83,7 +83,7 @@ class CommandTreeTest {
     }
 
     @Test
-    void helpGroupsTheOptionsOfEveryCommandApart() {
+    void helpListsSharedOptionsSeparately() {
         assertThat(new CommandRun().run("get", "--help").out())
                 .containsSubsequence("Options:", "--prefix", "Connection and output:", "--endpoints", "Examples:");
     }
@@ -110,15 +110,15 @@ class CommandTreeTest {
         "config pubish, publish",
         "snap, snapshot"
     })
-    void aMisspeltCommandGetsTheRightSuggestion(String typed, String meant) {
+    void aMisspeltCommandGetsTheRightSuggestion(String typed, String suggestion) {
         CommandRun run = new CommandRun().run(typed.split(" "));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("Did you mean " + meant + "?");
+        assertThat(run.err()).contains("Did you mean " + suggestion + "?");
     }
 
     @Test
-    void mistakesAreToldInTheWordsOfWhoTyped() {
+    void usageErrorsQuoteWhatTheUserTyped() {
         assertThat(new CommandRun().run("get", "k", "--rev", "x").err())
                 .contains("\"x\" (expected: a whole number)")
                 .doesNotContain("long");
@@ -145,29 +145,29 @@ class CommandTreeTest {
                 "completion fish | SHELL: \"fish\" (expected: bash or zsh)",
                 "get a --prefix=x | --prefix: \"x\" (expected: true or false)"
             })
-    void aWrongWordIsShownWithWhatWasExpected(String typed, String told) {
+    void anInvalidValueIsShownWithTheExpectedOne(String typed, String message) {
         CommandRun run = new CommandRun().run(typed.split(" "));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).startsWith("store: " + told);
+        assertThat(run.err()).startsWith("store: " + message);
     }
 
     @Test
-    void lettersOfAChoiceMayBeInEitherCase() {
+    void enumOptionsAreCaseInsensitive() {
         assertThat(new CommandRun().run("version", "--client", "-o", "JSON").out())
                 .startsWith("{");
     }
 
     @Test
-    void aForgottenQuoteIsNamedAsSuch() {
+    void missingQuotesGetAHint() {
         assertThat(new CommandRun().run("range", "my", "key").err())
                 .contains("END: \"key\"")
                 .contains("quote a key that contains spaces");
     }
 
     @Test
-    void anArgumentThatBeginsWithAnAtSignIsNoFileOfArguments(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("body"), "--help");
+    void atFileArgumentsAreNotExpanded(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("body"), "--help");
 
         assertThat(new CommandRun().run("range", "@" + file, "--bad").err())
                 .contains("--bad")
@@ -175,7 +175,7 @@ class CommandTreeTest {
     }
 
     @Test
-    void whatEverybodyTriesFirstIsUnderstood() {
+    void conventionalVersionAndHelpSpellingsWork() {
         assertThat(new CommandRun().run("--version").out()).startsWith("client ");
         assertThat(new CommandRun().run("-V").exitCode()).isEqualTo(ExitCode.OK);
         assertThat(new CommandRun().run("help").out()).contains("Usage: store").contains("server");
@@ -184,7 +184,7 @@ class CommandTreeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "1", "40", "54", "100000", "x"})
-    void anyWidthOfTheTerminalWillDo(String columns) {
+    void helpWorksAtAnyTerminalWidth(String columns) {
         CommandRun run = new CommandRun().with("STORE_COLUMNS", columns).run("status", "--help");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
@@ -201,8 +201,8 @@ class CommandTreeTest {
     }
 
     @Test
-    void bashCompletesCommandsAndOptions(@TempDir Path folder) throws IOException, InterruptedException {
-        Path script = folder.resolve("completion");
+    void bashCompletesCommandsAndOptions(@TempDir Path directory) throws IOException, InterruptedException {
+        Path script = directory.resolve("completion");
         Files.writeString(script, new CommandRun().run("completion", "bash").out());
 
         assertThat(completions(script, "store", "lea")).contains("lease");
@@ -222,14 +222,14 @@ class CommandTreeTest {
     }
 
     @Test
-    void eachFirstWordIsANameOfItsCommand() {
+    void eachCommandIsRegisteredUnderItsName() {
         CommandTree.build(new CommandRun().context()).getSubcommands().forEach((word, command) -> assertThat(
                         command.getCommandSpec().names())
                 .contains(word));
     }
 
     @Test
-    void aSentenceOfTheHelpIsBrokenOnlyWhereTheTerminalEnds() {
+    void helpSentencesWrapOnlyAtTheTerminalWidth() {
         assertThat(new CommandRun().run("service", "register", "--help").out()).contains("kept alive until Ctrl-C");
     }
 }

@@ -61,7 +61,7 @@ class CommandsTest {
     }
 
     private static ScriptedMember holding(KeyValue entry) throws IOException {
-        return ScriptedMember.answering(unary(
+        return ScriptedMember.start(unary(
                 KVGrpc.getGetMethod(),
                 q -> GetResponse.newBuilder().setHeader(HEADER).setEntry(entry).build()));
     }
@@ -104,7 +104,7 @@ class CommandsTest {
     }
 
     @Test
-    void aValueDoesNotSteerTheTerminal() throws IOException {
+    void controlCharactersInAValueAreEscapedOnATerminal() throws IOException {
         try (ScriptedMember member = holding(entry("k", "a\u001b[2Jb"))) {
             assertThat(CommandRun.against(member.endpoint())
                             .with("STORE_TTY", "out")
@@ -117,7 +117,7 @@ class CommandsTest {
     }
 
     @Test
-    void getPrintsWhatIsKnownOfAKey() throws IOException {
+    void getPrintsTheMetadataOfAKey() throws IOException {
         try (ScriptedMember member = holding(entry("k", "v"))) {
             assertThat(CommandRun.against(member.endpoint())
                             .run("get", "k", "--long")
@@ -135,8 +135,8 @@ class CommandsTest {
     }
 
     @Test
-    void aMissingKeyIsANo() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+    void aMissingKeyExitsWithOne() throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 KVGrpc.getGetMethod(),
                 q -> GetResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun text = CommandRun.against(member.endpoint()).run("get", "k");
@@ -151,14 +151,14 @@ class CommandsTest {
     }
 
     @Test
-    void putTakesArgumentsFilesAndStandardInput(@TempDir Path folder) throws IOException {
-        Path file = Files.write(folder.resolve("value"), BINARY);
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+    void putTakesArgumentsFilesAndStandardInput(@TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("value"), BINARY);
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 KVGrpc.getPutMethod(),
                 q -> PutResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun.against(member.endpoint()).run("put", "k", "v", "--lease", "7");
             CommandRun.against(member.endpoint()).run("put", "k", "--file", file.toString());
-            CommandRun.against(member.endpoint()).typing("typed\n").run("put", "k", "-");
+            CommandRun.against(member.endpoint()).withInput("typed\n").run("put", "k", "-");
             CommandRun last = CommandRun.against(member.endpoint()).run("put", "k", "--", "-5");
 
             assertThat(last.out()).isEqualTo("revision 42\n");
@@ -179,8 +179,8 @@ class CommandsTest {
     }
 
     @Test
-    void putShowsWhatWasBefore() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(KVGrpc.getPutMethod(), q -> PutResponse.newBuilder()
+    void putShowsThePreviousValue() throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getPutMethod(), q -> PutResponse.newBuilder()
                 .setHeader(HEADER)
                 .setResult(PutResult.newBuilder().setPrevious(entry("k", "old")))
                 .build()))) {
@@ -202,8 +202,8 @@ class CommandsTest {
     }
 
     @Test
-    void aFileThatIsMissingOrTooLargeIsNamed(@TempDir Path folder) throws IOException {
-        Path large = Files.write(folder.resolve("large"), new byte[(1 << 20) + 1]);
+    void aFileThatIsMissingOrTooLargeIsNamed(@TempDir Path directory) throws IOException {
+        Path large = Files.write(directory.resolve("large"), new byte[(1 << 20) + 1]);
 
         assertThat(CommandRun.against("127.0.0.1:1")
                         .run("put", "k", "-f", "/absent")
@@ -217,7 +217,7 @@ class CommandsTest {
     @Test
     void delNeedsAllForEveryKey() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(KVGrpc.getDeleteMethod(), q -> DeleteResponse.newBuilder()
+                ScriptedMember.start(unary(KVGrpc.getDeleteMethod(), q -> DeleteResponse.newBuilder()
                         .setHeader(HEADER)
                         .setResult(DeleteResult.newBuilder().setDeleted(2))
                         .build()))) {
@@ -241,7 +241,7 @@ class CommandsTest {
 
     @Test
     void rangeReadsPageAfterPageUpToTheLimit() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(KVGrpc.getRangeMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getRangeMethod(), q -> {
             boolean first = q.getRange().getContinuation().isEmpty();
             RangeResult.Builder page = RangeResult.newBuilder().setRevision(42).setMore(true);
             page.setContinuation(ByteString.copyFromUtf8("next"));
@@ -268,7 +268,7 @@ class CommandsTest {
     @Test
     void rangePrintsJsonKeysAndCounts() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(KVGrpc.getRangeMethod(), q -> RangeResponse.newBuilder()
+                ScriptedMember.start(unary(KVGrpc.getRangeMethod(), q -> RangeResponse.newBuilder()
                         .setHeader(HEADER)
                         .setResult(
                                 q.getRange().getCountOnly()
@@ -297,15 +297,15 @@ class CommandsTest {
     }
 
     @Test
-    void txnTellsWhetherItsComparesHeld() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(KVGrpc.getTxnMethod(), q -> TxnResponse.newBuilder()
+    void txnReportsWhetherItsComparisonsSucceeded() throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getTxnMethod(), q -> TxnResponse.newBuilder()
                 .setHeader(HEADER)
                 .setResult(TxnResult.newBuilder().setSucceeded(q.getTxn().getComparesCount() == 0))
                 .build()))) {
             CommandRun held =
-                    CommandRun.against(member.endpoint()).typing("\nput a b\n").run("txn");
+                    CommandRun.against(member.endpoint()).withInput("\nput a b\n").run("txn");
             CommandRun failed = CommandRun.against(member.endpoint())
-                    .typing("{\"compare\":[{\"key\":\"a\",\"field\":\"version\",\"value\":0}]}")
+                    .withInput("{\"compare\":[{\"key\":\"a\",\"field\":\"version\",\"value\":0}]}")
                     .run("txn", "-o", "json");
 
             assertThat(held.exitCode()).isEqualTo(ExitCode.OK);
@@ -320,7 +320,7 @@ class CommandsTest {
     @Test
     void leaseGrantPrintsTheIdForScripts() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(LeaseGrpc.getGrantMethod(), q -> LeaseGrantResponse.newBuilder()
+                ScriptedMember.start(unary(LeaseGrpc.getGrantMethod(), q -> LeaseGrantResponse.newBuilder()
                         .setHeader(HEADER)
                         .setLeaseId(Long.MAX_VALUE)
                         .setTtlMs(q.getTtlMs())
@@ -340,7 +340,7 @@ class CommandsTest {
 
     @Test
     void anErrorSaysWhatToDoNext() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(KVGrpc.getCompactMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getCompactMethod(), q -> {
             if (q.getRevision() == 1) {
                 return CompactResponse.getDefaultInstance();
             }
@@ -364,7 +364,7 @@ class CommandsTest {
     }
 
     @Test
-    void whenNoMemberIsThereTheHintSaysHowToStartOne() {
+    void anUnreachableClusterGetsAHintOnStartingOne() {
         CommandRun run = CommandRun.against("127.0.0.1:1").run("get", "k");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
@@ -372,7 +372,7 @@ class CommandsTest {
     }
 
     @Test
-    void statusShowsAMemberThatDoesNotAnswer() {
+    void statusShowsAnUnreachableMember() {
         CommandRun run = CommandRun.against("127.0.0.1:1").run("status");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);

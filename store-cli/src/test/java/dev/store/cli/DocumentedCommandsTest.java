@@ -21,7 +21,7 @@ class DocumentedCommandsTest {
     private final CommandLine root = CommandTree.build(new CommandRun().context());
 
     @Test
-    void everyCommandOfTheManualIsOneWithTheseOptions() throws IOException {
+    void everyCommandAndOptionInTheManualExists() throws IOException {
         List<String> wrong = new ArrayList<>();
         int commands = 0;
         for (Path page : pages()) {

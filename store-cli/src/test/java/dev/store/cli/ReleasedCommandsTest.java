@@ -27,10 +27,10 @@ class ReleasedCommandsTest {
     private static final Path COMMANDS = Path.of("src", "test", "resources", "released", "commands.txt");
 
     private final Set<String> lines = new TreeSet<>();
-    private final Set<String> demanded = new TreeSet<>();
+    private final Set<String> required = new TreeSet<>();
 
     @Test
-    void everyReleasedCommandAndFlagIsTakenAndNoMoreIsDemanded() throws IOException {
+    void releasedCommandsAndFlagsAreAcceptedWithoutNewRequiredArguments() throws IOException {
         describe(CommandTree.build(new CommandRun().context()));
         for (ErrorCode code : ErrorCode.values()) {
             lines.add("exit code of " + code + ": " + ExitCode.of(code));
@@ -53,7 +53,7 @@ class ReleasedCommandsTest {
         List<String> released = Files.readAllLines(COMMANDS);
 
         assertThat(lines).containsAll(released);
-        assertThat(demanded)
+        assertThat(required)
                 .filteredOn(line -> released.contains(line.substring(0, line.lastIndexOf(" demands "))))
                 .as("required arguments that a released command did not require")
                 .allSatisfy(line -> assertThat(released).contains(line));
@@ -70,20 +70,20 @@ class ReleasedCommandsTest {
                 lines.add(name + " " + flag + " takes " + option.arity());
             }
             if (option.required()) {
-                demand(name + " demands " + option.longestName());
+                addRequired(name + " demands " + option.longestName());
             }
         }
         for (PositionalParamSpec argument : command.getCommandSpec().positionalParameters()) {
             lines.add(name + " argument " + argument.index() + " takes " + argument.arity());
             if (argument.required()) {
-                demand(name + " demands argument " + argument.index());
+                addRequired(name + " demands argument " + argument.index());
             }
         }
         command.getSubcommands().values().forEach(this::describe);
     }
 
-    private void demand(String line) {
+    private void addRequired(String line) {
         lines.add(line);
-        demanded.add(line);
+        required.add(line);
     }
 }

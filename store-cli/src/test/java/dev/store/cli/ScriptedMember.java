@@ -32,50 +32,50 @@ public final class ScriptedMember implements AutoCloseable {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Server server;
-    private final List<String> proofs = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> authorizationHeaders = Collections.synchronizedList(new ArrayList<>());
     private final List<Object> requests = Collections.synchronizedList(new ArrayList<>());
 
-    private ScriptedMember(ServerCredentials credentials, List<Answer<?, ?>> answers) throws IOException {
+    private ScriptedMember(ServerCredentials credentials, List<Stub<?, ?>> responses) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
                 .directExecutor()
-                .intercept(new Listening())
+                .intercept(new AuthorizationRecorder())
                 .maxInboundMessageSize(8 << 20);
         Map<String, ServerServiceDefinition.Builder> services = new TreeMap<>();
-        for (Answer<?, ?> answer : answers) {
-            answer.addTo(services.computeIfAbsent(answer.service(), ServerServiceDefinition::builder), requests);
+        for (Stub<?, ?> response : responses) {
+            response.addTo(services.computeIfAbsent(response.service(), ServerServiceDefinition::builder), requests);
         }
         services.values().forEach(service -> builder.addService(service.build()));
         server = builder.build().start();
     }
 
     /** Starts a plaintext member that handles the given methods. */
-    public static ScriptedMember answering(Answer<?, ?>... answers) throws IOException {
-        return new ScriptedMember(InsecureServerCredentials.create(), List.of(answers));
+    public static ScriptedMember start(Stub<?, ?>... responses) throws IOException {
+        return new ScriptedMember(InsecureServerCredentials.create(), List.of(responses));
     }
 
     /** Starts a TLS member that handles the given methods. */
-    public static ScriptedMember secured(ServerCredentials credentials, Answer<?, ?>... answers) throws IOException {
-        return new ScriptedMember(credentials, List.of(answers));
+    public static ScriptedMember startWithTls(ServerCredentials credentials, Stub<?, ?>... responses) throws IOException {
+        return new ScriptedMember(credentials, List.of(responses));
     }
 
     /** Records the authorization header of each call. */
-    private final class Listening implements ServerInterceptor {
+    private final class AuthorizationRecorder implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-            proofs.add(String.valueOf(headers.get(AUTHORIZATION)));
+            authorizationHeaders.add(String.valueOf(headers.get(AUTHORIZATION)));
             return next.startCall(call, headers);
         }
     }
 
     /** Returns the received {@code authorization} headers, in order. */
-    public List<String> proofs() {
-        return List.copyOf(proofs);
+    public List<String> authorizationHeaders() {
+        return List.copyOf(authorizationHeaders);
     }
 
     /** A gRPC method and the script that responds to it. */
-    public record Answer<Q, R>(MethodDescriptor<Q, R> method, BiConsumer<Q, StreamObserver<R>> script) {
+    public record Stub<Q, R>(MethodDescriptor<Q, R> method, BiConsumer<Q, StreamObserver<R>> script) {
         String service() {
             return String.valueOf(method.getServiceName());
         }
@@ -118,29 +118,29 @@ public final class ScriptedMember implements AutoCloseable {
         }
     }
 
-    public static <Q, R> Answer<Q, R> unary(MethodDescriptor<Q, R> method, Function<Q, R> answer) {
-        return new Answer<>(method, (request, observer) -> {
-            observer.onNext(answer.apply(request));
+    public static <Q, R> Stub<Q, R> unary(MethodDescriptor<Q, R> method, Function<Q, R> response) {
+        return new Stub<>(method, (request, observer) -> {
+            observer.onNext(response.apply(request));
             observer.onCompleted();
         });
     }
 
-    public static <Q, R> Answer<Q, R> stream(MethodDescriptor<Q, R> method, List<R> answers) {
-        return new Answer<>(method, (request, observer) -> {
-            answers.forEach(observer::onNext);
+    public static <Q, R> Stub<Q, R> stream(MethodDescriptor<Q, R> method, List<R> responses) {
+        return new Stub<>(method, (request, observer) -> {
+            responses.forEach(observer::onNext);
             observer.onCompleted();
         });
     }
 
     /** Fails each request with this error. */
-    public static <Q, R> Answer<Q, R> refused(MethodDescriptor<Q, R> method, ErrorCode code, String message) {
-        return new Answer<>(
+    public static <Q, R> Stub<Q, R> failing(MethodDescriptor<Q, R> method, ErrorCode code, String message) {
+        return new Stub<>(
                 method, (request, observer) -> observer.onError(GrpcErrors.toGrpc(new StoreException(code, message))));
     }
 
     /** Accepts each request and never responds. */
-    public static <Q, R> Answer<Q, R> silent(MethodDescriptor<Q, R> method) {
-        return new Answer<>(method, (request, observer) -> {});
+    public static <Q, R> Stub<Q, R> unresponsive(MethodDescriptor<Q, R> method) {
+        return new Stub<>(method, (request, observer) -> {});
     }
 
     public String endpoint() {

@@ -27,31 +27,31 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class SecuredClusterTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private X509Bundle authority;
+    private X509Bundle caBundle;
     private String ca;
 
     @BeforeEach
-    void makeAuthority() throws Exception {
-        authority = new CertificateBuilder()
+    void createCa() throws Exception {
+        caBundle = new CertificateBuilder()
                 .ecp256()
                 .subject("CN=authority")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        ca = write("ca.pem", authority.getCertificatePEM());
+        ca = write("ca.pem", caBundle.getCertificatePEM());
     }
 
     private String write(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text).toString();
+        return Files.writeString(directory.resolve(name), text).toString();
     }
 
     private ScriptedMember member(String host, ClientAuth clients) throws Exception {
         X509Bundle own = issued("member", host, Duration.ofDays(90));
-        return ScriptedMember.secured(
+        return ScriptedMember.startWithTls(
                 TlsServerCredentials.newBuilder()
                         .keyManager(own.toTempCertChainPem(), own.toTempPrivateKeyPem())
-                        .trustManager(authority.toTempCertChainPem())
+                        .trustManager(caBundle.toTempCertChainPem())
                         .clientAuth(clients)
                         .build(),
                 unary(KVGrpc.getGetMethod(), request -> GetResponse.newBuilder()
@@ -66,78 +66,78 @@ class SecuredClusterTest {
                 .addSanDnsName(host)
                 .notBefore(Instant.now().minus(Duration.ofDays(9)))
                 .notAfter(Instant.now().plus(left))
-                .buildIssuedBy(authority);
+                .buildIssuedBy(caBundle);
     }
 
     private CommandRun run(ScriptedMember member) {
         return CommandRun.against(member.endpoint().replace("127.0.0.1", "localhost"))
-                .with("STORE_CONFIG", folder.resolve("contexts.yaml").toString());
+                .with("STORE_CONFIG", directory.resolve("contexts.yaml").toString());
     }
 
     @Test
-    void aCommandTrustsTheNamedAuthorityAndSendsItsToken() throws Exception {
+    void aCommandTrustsTheGivenCaAndSendsItsToken() throws Exception {
         try (ScriptedMember member = member("localhost", ClientAuth.NONE)) {
             CommandRun run = run(member).run("get", "k", "--ca", ca, "--token", "mine");
 
             assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
-            assertThat(member.proofs()).containsExactly("Bearer mine");
+            assertThat(member.authorizationHeaders()).containsExactly("Bearer mine");
             assertThat(run(member)
                             .run("get", "k", "--ca", ca, "--token", "@" + write("token", "filed\n"))
                             .exitCode())
                     .isEqualTo(ExitCode.OK);
-            assertThat(member.proofs()).last().isEqualTo("Bearer filed");
+            assertThat(member.authorizationHeaders()).last().isEqualTo("Bearer filed");
         }
     }
 
     @Test
-    void whatAHandshakeFailsForIsSaidWithTheOptionThatHelps() throws Exception {
+    void aHandshakeErrorNamesItsCauseAndTheOptionToFixIt() throws Exception {
         try (ScriptedMember member = member("n1.member.store", ClientAuth.REQUIRE)) {
             CommandRun plain = run(member).run("get", "k", "--timeout", "2s");
-            CommandRun stranger = run(member).run("get", "k", "--ca", "system", "--timeout", "2s");
+            CommandRun untrusted = run(member).run("get", "k", "--ca", "system", "--timeout", "2s");
             CommandRun misnamed = run(member).run("get", "k", "--ca", ca, "--timeout", "2s");
-            CommandRun nobody =
+            CommandRun withoutCertificate =
                     run(member).run("get", "k", "--ca", ca, "--server-name", "n1.member.store", "--timeout", "2s");
 
             assertThat(plain.err()).contains("Does it require TLS?");
-            assertThat(stranger.err()).contains("not signed by a trusted CA", "Check --ca");
+            assertThat(untrusted.err()).contains("not signed by a trusted CA", "Check --ca");
             assertThat(misnamed.err()).contains("does not match the host name", "--server-name");
-            assertThat(nobody.err())
+            assertThat(withoutCertificate.err())
                     .contains("requires a trusted client certificate")
                     .contains("--cert");
-            assertThat(nobody.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(withoutCertificate.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }
     }
 
     @Test
-    void aContextKnowsAllThatItTakesAndIsForItsOwnMembersOnly() throws Exception {
+    void aContextSuppliesCredentialsOnlyForItsOwnMembers() throws Exception {
         X509Bundle alice = issued("alice", "alice", Duration.ofDays(3));
         write("alice.pem", alice.getCertificatePathPEM() + alice.getPrivateKeyPEM());
         try (ScriptedMember member = member("n1.member.store", ClientAuth.REQUIRE);
-                ScriptedMember other = ScriptedMember.answering(
+                ScriptedMember other = ScriptedMember.start(
                         unary(KVGrpc.getGetMethod(), request -> GetResponse.getDefaultInstance()))) {
             write(
                     "contexts.yaml",
                     "current: prod\ncontexts:\n  prod:\n    endpoints: " + member.endpoint()
                             + "\n    ca: ca.pem\n    cert: alice.pem\n    server-name: n1.member.store\n    token: known\n");
             CommandRun plain = new CommandRun()
-                    .with("STORE_CONFIG", folder.resolve("contexts.yaml").toString());
+                    .with("STORE_CONFIG", directory.resolve("contexts.yaml").toString());
 
             assertThat(plain.run("get", "k").exitCode()).as(plain.err()).isEqualTo(ExitCode.OK);
             assertThat(plain.err()).contains("alice.pem expires in 2 days", "store cert renew");
-            assertThat(member.proofs()).containsExactly("Bearer known");
+            assertThat(member.authorizationHeaders()).containsExactly("Bearer known");
             CommandRun again =
                     run(member).with("STORE_ENDPOINTS", member.endpoint()).run("get", "k");
             assertThat(again.exitCode()).as(again.err()).isEqualTo(ExitCode.OK);
             assertThat(again.err()).as("the warning appears only once a day").isEmpty();
             assertThat(run(other).run("get", "k").exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(other.proofs())
+            assertThat(other.authorizationHeaders())
                     .as("the token is not sent to other members")
                     .containsExactly("null");
         }
     }
 
     @Test
-    void aContextThatIsNotThereIsNamed() throws Exception {
+    void anUnknownContextIsNamedInTheError() throws Exception {
         CommandRun run = new CommandRun().run("get", "k", "--context", "prod");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
@@ -145,7 +145,7 @@ class SecuredClusterTest {
     }
 
     private String pipe(String name, String content) throws Exception {
-        return NamedPipe.delivering(folder.resolve(name), content);
+        return NamedPipe.delivering(directory.resolve(name), content);
     }
 
     @Test
@@ -154,7 +154,7 @@ class SecuredClusterTest {
         X509Bundle alice = issued("alice", "alice", Duration.ofDays(90));
         try (ScriptedMember member = member("localhost", ClientAuth.REQUIRE)) {
             CommandRun apart = run(member)
-                    .with("STORE_CA", pipe("ca", authority.getCertificatePEM()))
+                    .with("STORE_CA", pipe("ca", caBundle.getCertificatePEM()))
                     .with("STORE_CERT", pipe("cert", alice.getCertificatePathPEM()))
                     .with("STORE_KEY", pipe("key", alice.getPrivateKeyPEM()))
                     .run("get", "k", "--token", "@" + pipe("token", "piped\n"));
@@ -165,7 +165,7 @@ class SecuredClusterTest {
 
             assertThat(apart.exitCode()).as(apart.err()).isEqualTo(ExitCode.OK);
             assertThat(together.exitCode()).as(together.err()).isEqualTo(ExitCode.OK);
-            assertThat(member.proofs()).containsExactly("Bearer piped", "null");
+            assertThat(member.authorizationHeaders()).containsExactly("Bearer piped", "null");
         }
     }
 
@@ -173,7 +173,7 @@ class SecuredClusterTest {
     void aValueMayComeThroughAPipe() throws Exception {
         String value = "v".repeat(200_000);
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(KVGrpc.getPutMethod(), request -> PutResponse.getDefaultInstance()))) {
+                ScriptedMember.start(unary(KVGrpc.getPutMethod(), request -> PutResponse.getDefaultInstance()))) {
             CommandRun run = run(member).run("put", "k", "-f", pipe("value", value));
 
             assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
@@ -195,7 +195,7 @@ class SecuredClusterTest {
     @Test
     void aContextDoesNotStoreTheNameOfAShellPipe() {
         CommandRun run = new CommandRun()
-                .with("XDG_CONFIG_HOME", folder.toString())
+                .with("XDG_CONFIG_HOME", directory.toString())
                 .run("context", "add", "a", "--ca", "/dev/fd/63");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);

@@ -16,7 +16,7 @@ class VersionCommandTest {
                 .setVersion(version)
                 .setCommit(commit)
                 .build();
-        return ScriptedMember.answering(unary(MaintenanceGrpc.getStatusMethod(), request -> status));
+        return ScriptedMember.start(unary(MaintenanceGrpc.getStatusMethod(), request -> status));
     }
 
     private static String output(String endpoints, String... arguments) {

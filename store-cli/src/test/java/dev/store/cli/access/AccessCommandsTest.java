@@ -58,13 +58,13 @@ class AccessCommandsTest {
     private CommandRun run(ScriptedMember member, String... line) {
         return CommandRun.against(member.endpoint())
                 .with("STORE_CONFIG", folder.resolve("contexts.yaml").toString())
-                .typing("secret horse\n")
+                .withInput("secret horse\n")
                 .run(line);
     }
 
     @Test
     void whoLogsInIsKnownToTheCommandsThatFollow() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getLoginMethod(), request -> LoginResponse.newBuilder()
                         .setToken("token of " + request.getUser().length())
                         .setExpiresAtMs(1_000)
@@ -88,7 +88,7 @@ class AccessCommandsTest {
             assertThat(run(member, "logout").exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run(member, "logout").exitCode()).isEqualTo(ExitCode.NO);
 
-            assertThat(member.proofs()).containsExactly("null", "Bearer token-5", "Bearer token-5");
+            assertThat(member.authorizationHeaders()).containsExactly("null", "Bearer token-5", "Bearer token-5");
             assertThat(file).content().doesNotContain("token-5").contains("user: \"alice\"");
         }
     }
@@ -124,11 +124,11 @@ class AccessCommandsTest {
 
     @Test
     void aPasswordIsChangedByTwoLines() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangePasswordMethod(), request -> ChangePasswordResponse.getDefaultInstance()))) {
             CommandRun one = run(member, "passwd", "alice", "--password-stdin");
             CommandRun two = CommandRun.against(member.endpoint())
-                    .typing("secret horse\r\nbattery staple\r\n")
+                    .withInput("secret horse\r\nbattery staple\r\n")
                     .run("passwd", "alice", "--password-stdin");
 
             assertThat(one.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -145,7 +145,7 @@ class AccessCommandsTest {
 
     @Test
     void aStarAtTheEndOfANameMeansAllThatBeginSo() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeRoleMethod(), request -> ChangeRoleResponse.getDefaultInstance()))) {
             run(member, "role", "grant", "shop", "read,write", "shop/*");
             run(member, "role", "grant", "shop", "read,write", "shop/", "--prefix");
@@ -158,7 +158,7 @@ class AccessCommandsTest {
 
     @Test
     void aWrongPasswordLeavesNothingBehind() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(AccessGrpc.getLoginMethod(), request -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(AccessGrpc.getLoginMethod(), request -> {
             throw new StoreException(ErrorCode.UNAUTHENTICATED, "user or password: wrong");
         }))) {
             CommandRun run = run(member, "login", "alice", "--password-stdin");
@@ -171,7 +171,7 @@ class AccessCommandsTest {
 
     @Test
     void aCheckNamesTheGrantThatDecides() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 AccessGrpc.getCheckAccessMethod(),
                 request -> request.getPrincipal().equals("alice")
                         ? CheckAccessResponse.newBuilder()
@@ -199,7 +199,7 @@ class AccessCommandsTest {
 
     @Test
     void aGrantIsTypedAsItIsShown() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeRoleMethod(), request -> ChangeRoleResponse.getDefaultInstance()))) {
             CommandRun run = run(member, "role", "grant", "shop", "write,read", "shop/", "--prefix");
 
@@ -215,7 +215,7 @@ class AccessCommandsTest {
 
     @Test
     void usersAndTokensAreMadeWithTheirRoles() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeUserMethod(), request -> ChangeUserResponse.getDefaultInstance()),
                 unary(AccessGrpc.getListUsersMethod(), request -> ListUsersResponse.newBuilder()
                         .addUsers(AccessUser.newBuilder().setName("alice").addRoles("shop"))

@@ -67,7 +67,7 @@ class CallsTest {
     @Test
     void answersLargerThanTheWindowArriveWhole() throws IOException {
         try (ScriptedMember member =
-                        ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(9 << 20)));
+                        ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(9 << 20)));
                 Calls calls = calls(10_000, member.endpoint())) {
             assertThat(calls.unary(Methods.get(), GET).getEntry().getValue().size())
                     .isEqualTo(9 << 20);
@@ -79,7 +79,7 @@ class CallsTest {
         PutRequest large = PUT.toBuilder()
                 .setPut(Put.newBuilder().setValue(ByteString.copyFrom(new byte[6 << 20])))
                 .build();
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                         ScriptedMember.unary(KVGrpc.getPutMethod(), q -> PutResponse.getDefaultInstance()));
                 Calls calls = calls(10_000, member.endpoint())) {
             calls.unary(Methods.put(), large);
@@ -91,7 +91,7 @@ class CallsTest {
     @Test
     void oneConnectionServesCallAfterCall() throws IOException {
         try (ScriptedMember member =
-                        ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(100_000)));
+                        ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(100_000)));
                 Calls calls = calls(10_000, member.endpoint())) {
             for (int i = 0; i < 100; i++) {
                 calls.unary(Methods.get(), GET);
@@ -103,7 +103,7 @@ class CallsTest {
     @Test
     void aMemberThatCannotBeReachedIsPassedOver() throws IOException {
         try (ScriptedMember member =
-                        ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
+                        ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
                 Calls calls = calls(5_000, unusedEndpoint(), member.endpoint())) {
             calls.unary(Methods.get(), GET);
 
@@ -113,7 +113,7 @@ class CallsTest {
 
     @Test
     void whatIsWrongWithAMemberThatIsThereIsToldRatherThanThatOthersAreDown() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
                 }));
                 Calls calls = calls(2_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
@@ -129,7 +129,7 @@ class CallsTest {
         // The kernel accepts the connection but no process responds, as with a member that was paused by SIGSTOP.
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ScriptedMember member =
-                        ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
+                        ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
                 Calls calls = calls(5_000, "127.0.0.1:" + frozen.getLocalPort(), member.endpoint())) {
             calls.unary(Methods.get(), GET);
 
@@ -140,7 +140,7 @@ class CallsTest {
     @Test
     void aChangeThatMayHaveTakenEffectIsSentAgainWithTheSameId() throws IOException {
         AtomicInteger times = new AtomicInteger();
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getPutMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getPutMethod(), q -> {
                     if (times.incrementAndGet() == 1) {
                         throw new StoreException(ErrorCode.OUTCOME_UNKNOWN, "leadership was lost");
                     }
@@ -155,7 +155,7 @@ class CallsTest {
 
     @Test
     void aChangeWithoutAnIdIsNotSentAgain() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
                     throw new StoreException(ErrorCode.CONNECTION_LOST, "lost");
                 }));
                 Calls calls = calls(5_000, member.endpoint())) {
@@ -168,7 +168,7 @@ class CallsTest {
 
     @Test
     void aChangeThatIsRefusedUntilTheDeadlineIsReportedAsRefusedWithItsReasonOnce() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
                     // Simulates a rejection that takes longer than the remaining time.
                     ErrorCode code = Objects.requireNonNull(Context.current().getDeadline())
                                             .timeRemaining(TimeUnit.MILLISECONDS)
@@ -188,7 +188,7 @@ class CallsTest {
     @Test
     void aChangeWithoutAnIdHasAllTheTimeAtOneMember() throws IOException {
         List<Long> secondsLeft = new CopyOnWriteArrayList<>();
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                         ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                             secondsLeft.add(secondsLeft());
                             return value(1);
@@ -212,7 +212,7 @@ class CallsTest {
 
     @Test
     void aChangeThatNobodyAnswersHasAnUnknownOutcome() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.silent(KVGrpc.getPutMethod()));
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unresponsive(KVGrpc.getPutMethod()));
                 Calls calls = calls(300, member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.put(), PUT))
                     .isInstanceOfSatisfying(
@@ -224,7 +224,7 @@ class CallsTest {
     void theErrorOfTheMemberArrivesWithItsDetails() throws IOException {
         // The message is long enough for header compression, and has characters that gRPC percent-encodes.
         String message = "revision: 3 (expected: > 17) – äöü 100 % " + "x".repeat(2_000);
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.COMPACTED, message, Map.of("compact_revision", "17"), null);
                 }));
                 Calls calls = calls(5_000, member.endpoint())) {
@@ -240,7 +240,7 @@ class CallsTest {
     @Test
     void membersWithoutLeaderAreAskedAgainUntilThereIsOne() throws IOException {
         AtomicInteger times = new AtomicInteger();
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     if (times.incrementAndGet() < 4) {
                         throw new StoreException(ErrorCode.NO_LEADER, "no leader");
                     }
@@ -295,7 +295,7 @@ class CallsTest {
     @Test
     void aCallThatTheMemberDoesNotOfferIsTold() throws IOException {
         try (ScriptedMember member =
-                        ScriptedMember.answering(ScriptedMember.silent(MaintenanceGrpc.getStatusMethod()));
+                        ScriptedMember.start(ScriptedMember.unresponsive(MaintenanceGrpc.getStatusMethod()));
                 Calls calls = calls(1_000, member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
@@ -313,7 +313,7 @@ class CallsTest {
                     .build());
         }
         try (ScriptedMember member =
-                        ScriptedMember.answering(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks));
+                        ScriptedMember.start(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks));
                 Calls calls = calls(10_000, member.endpoint())) {
             List<SnapshotChunk> read = new ArrayList<>();
             calls.stream(Methods.snapshot(), SnapshotRequest.getDefaultInstance(), 10_000, read::add);

@@ -52,7 +52,7 @@ class CertCommandsTest {
     @Test
     void aNodeAndAUserBelieveEachOther() throws IOException {
         make();
-        try (ScriptedMember member = ScriptedMember.secured(
+        try (ScriptedMember member = ScriptedMember.startWithTls(
                 TlsServerCredentials.newBuilder()
                         .keyManager(
                                 folder.resolve("n1.pem").toFile(),

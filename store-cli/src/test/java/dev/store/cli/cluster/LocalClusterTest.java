@@ -252,7 +252,7 @@ class LocalClusterTest {
 
         CommandRun unsure = new CommandRun()
                 .with("STORE_LAUNCHER", "x")
-                .typing("\n")
+                .withInput("\n")
                 .run("cluster", "destroy", "--dir", folder.toString());
         assertThat(unsure.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(node.isAlive()).isTrue();

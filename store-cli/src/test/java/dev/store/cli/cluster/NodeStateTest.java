@@ -9,7 +9,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.cli.ScriptedMember;
-import dev.store.cli.ScriptedMember.Answer;
+import dev.store.cli.ScriptedMember.Stub;
 import dev.store.cli.call.Approach;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
@@ -29,7 +29,7 @@ class NodeStateTest {
             .setResponseMarshaller(ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
             .build();
 
-    private static final Answer<?, ?> GUARDED = unary(MaintenanceGrpc.getStatusMethod(), request -> {
+    private static final Stub<?, ?> GUARDED = unary(MaintenanceGrpc.getStatusMethod(), request -> {
         throw new StoreException(ErrorCode.PERMISSION_DENIED, "an anonymous caller may not do this");
     });
 
@@ -44,7 +44,7 @@ class NodeStateTest {
 
     private boolean led(int health) throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(GUARDED, unary(HEALTH, request -> Int32Value.of(health)))) {
+                ScriptedMember.start(GUARDED, unary(HEALTH, request -> Int32Value.of(health)))) {
             int port = Integer.parseInt(member.endpoint().replaceAll(".*:", ""));
             return NodeState.asked(new LocalNode(1, folder, port), 1, Approach.PLAIN)
                     .led();

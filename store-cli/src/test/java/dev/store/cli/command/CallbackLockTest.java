@@ -81,7 +81,7 @@ class CallbackLockTest {
         Object lock = new Object();
         CountDownLatch listening = new CountDownLatch(1);
         CountDownLatch answered = new CountDownLatch(1);
-        try (ScriptedMember member = ScriptedMember.answering(unary(KVGrpc.getGetMethod(), request -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getGetMethod(), request -> {
                     await(listening);
                     return GetResponse.getDefaultInstance();
                 }));

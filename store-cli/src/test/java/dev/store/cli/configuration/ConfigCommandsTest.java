@@ -63,7 +63,7 @@ class ConfigCommandsTest {
     }
 
     private static ScriptedMember publishing() throws IOException {
-        return ScriptedMember.answering(unary(ConfigGrpc.getPublishMethod(), request -> {
+        return ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), request -> {
             ConfigPublishResponse.Builder response =
                     ConfigPublishResponse.newBuilder().setHeader(HEADER);
             for (ConfigDraft draft : request.getDraftsList()) {
@@ -118,7 +118,7 @@ class ConfigCommandsTest {
     void publishTakesContentFromArgumentAndStandardInput() throws IOException {
         try (ScriptedMember member = publishing()) {
             CommandRun.against(member.endpoint()).run("config", "publish", "g/a", "text", "--label", "x=y");
-            CommandRun.against(member.endpoint()).typing("{}").run("config", "publish", "g/a", "-", "--type", "json");
+            CommandRun.against(member.endpoint()).withInput("{}").run("config", "publish", "g/a", "-", "--type", "json");
 
             ConfigDraft argument = ((ConfigPublishRequest) member.requests().get(0)).getDrafts(0);
             assertThat(argument.getContent().toStringUtf8()).isEqualTo("text");
@@ -155,7 +155,7 @@ class ConfigCommandsTest {
     @Test
     void getPrintsExactlyTheContentAndAsksAsAnInstance() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(ConfigGrpc.getGetMethod(), request -> ConfigGetResponse.newBuilder()
+                ScriptedMember.start(unary(ConfigGrpc.getGetMethod(), request -> ConfigGetResponse.newBuilder()
                         .setHeader(HEADER)
                         .setEntry(entry(3, "max: 1\u001b[2J"))
                         .build()))) {
@@ -177,7 +177,7 @@ class ConfigCommandsTest {
     @Test
     void getSaysThatAVersionIsADeletion() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(ConfigGrpc.getGetMethod(), request -> ConfigGetResponse.newBuilder()
+                ScriptedMember.start(unary(ConfigGrpc.getGetMethod(), request -> ConfigGetResponse.newBuilder()
                         .setEntry(entry(3, "").setDeleted(true))
                         .build()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("config", "get", "pay/a", "--version", "3");
@@ -189,7 +189,7 @@ class ConfigCommandsTest {
 
     @Test
     void historyIsATable() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
                         .setHeader(HEADER)
                         .setNewestVersion(2)
@@ -222,7 +222,7 @@ class ConfigCommandsTest {
     }
 
     private static int code(ErrorCode error) throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(ConfigGrpc.getPublishMethod(), request -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), request -> {
             throw new StoreException(error, "no");
         }))) {
             return CommandRun.against(member.endpoint())
@@ -234,7 +234,7 @@ class ConfigCommandsTest {
     @Test
     void diffAndSearchAndSchemaPrintWhatCameBack() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(ConfigGrpc.getDiffMethod(), request -> ConfigDiffResponse.newBuilder()
+                ScriptedMember.start(unary(ConfigGrpc.getDiffMethod(), request -> ConfigDiffResponse.newBuilder()
                         .setUnified("@@\n-a\n")
                         .build()))) {
             assertThat(CommandRun.against(member.endpoint())
@@ -242,14 +242,14 @@ class ConfigCommandsTest {
                             .out())
                     .isEqualTo("@@\n-a\n");
         }
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getSearchMethod(), request -> ConfigSearchResponse.getDefaultInstance()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("config", "search", "x");
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
             assertThat(run.err()).contains("nothing found");
         }
         Path schema = Files.writeString(folder.resolve("s.json"), "{}");
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getSetSchemaMethod(), request -> ConfigSetSchemaResponse.newBuilder()
                         .addViolations(ConfigViolation.newBuilder()
                                 .setKey(KEY)
@@ -266,7 +266,7 @@ class ConfigCommandsTest {
 
     @Test
     void grayStartSendsTheRule() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
                         .setHeader(HEADER)
                         .setVersion(4)
@@ -301,7 +301,7 @@ class ConfigCommandsTest {
     @Test
     void whoFailsWithTheOldVersionDoesNotStopThePromotionOfTheNewOne() throws IOException {
         AtomicBoolean promoted = new AtomicBoolean();
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
                         .setGrayVersion(promoted.get() ? 0 : 3)
                         .addReceipts(receipt("i-1", 3, 3))
@@ -334,7 +334,7 @@ class ConfigCommandsTest {
 
     @Test
     void receiptsSayWhoIsBehindAndWhoWasSilent() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
                         .addSilentMembers("n3")
                         .addReceipts(ConfigReceipt.newBuilder()
@@ -358,8 +358,8 @@ class ConfigCommandsTest {
 
     @Test
     void watchWithoutPermissionFailsAtOnce() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
-                ScriptedMember.refused(ConfigGrpc.getSubscribeMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
+        try (ScriptedMember member = ScriptedMember.start(
+                ScriptedMember.failing(ConfigGrpc.getSubscribeMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("config", "watch");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);

@@ -52,7 +52,7 @@ class ConfigFolderTest {
     /** Starts a member that accepts this many releases, including dry runs, and rejects the next one. */
     private static ScriptedMember publishing(int releases) throws IOException {
         AtomicInteger left = new AtomicInteger(releases);
-        return ScriptedMember.answering(unary(ConfigGrpc.getPublishMethod(), request -> {
+        return ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), request -> {
             if (left.getAndDecrement() == 0) {
                 throw new StoreException(ErrorCode.GRAY_ACTIVE, "entry: g/e9 has a gray release");
             }
@@ -69,7 +69,7 @@ class ConfigFolderTest {
 
     private CommandRun export(String into, String group, ConfigEntry... entries) throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(ConfigGrpc.getListMethod(), request -> ConfigListResponse.newBuilder()
+                ScriptedMember.start(unary(ConfigGrpc.getListMethod(), request -> ConfigListResponse.newBuilder()
                         .setHeader(HEADER)
                         .addAllEntries(List.of(entries))
                         .build()))) {
@@ -135,7 +135,7 @@ class ConfigFolderTest {
     @Test
     void allPagesOfAnExportAreOfOneRevision() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(ConfigGrpc.getListMethod(), request -> ConfigListResponse.newBuilder()
+                ScriptedMember.start(unary(ConfigGrpc.getListMethod(), request -> ConfigListResponse.newBuilder()
                         .setHeader(HEADER)
                         .addEntries(request.hasAfter() ? entry("g/b", "1") : entry("g/a", "1"))
                         .setMore(!request.hasAfter())

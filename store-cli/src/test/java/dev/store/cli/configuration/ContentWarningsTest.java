@@ -33,7 +33,7 @@ class ContentWarningsTest {
     /** Entries of the group {@code new} do not exist yet. All others are at version 2. */
     @BeforeAll
     static void start() throws IOException {
-        member = ScriptedMember.answering(
+        member = ScriptedMember.start(
                 unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
                         .addAllWarnings(
                                 request.getDraft().getKey().getGroup().equals("warned")
@@ -58,7 +58,7 @@ class ContentWarningsTest {
     }
 
     private static String warnings(String input, String... arguments) {
-        CommandRun run = CommandRun.against(member.endpoint()).typing(input).run(arguments);
+        CommandRun run = CommandRun.against(member.endpoint()).withInput(input).run(arguments);
         assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
         return run.err();
     }

@@ -41,7 +41,7 @@ class WaysInTest {
 
     @Test
     void contentIsTheSameFromArgumentFilePipeAndFolder() throws Exception {
-        try (ScriptedMember member = ScriptedMember.answering(unary(ConfigGrpc.getPublishMethod(), this::publish))) {
+        try (ScriptedMember member = ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), this::publish))) {
             CommandRun store = CommandRun.against(member.endpoint());
             for (String content : CONTENTS) {
                 Path file = Files.createDirectories(folder.resolve("g")).resolve("n.yaml");
@@ -49,7 +49,7 @@ class WaysInTest {
 
                 store.run("config", "publish", "g/n.yaml", content);
                 store.run("config", "publish", "g/n.yaml", "-f", file.toString());
-                store.typing(content).run("config", "publish", "g/n.yaml", "-");
+                store.withInput(content).run("config", "publish", "g/n.yaml", "-");
                 store.run("config", "import", folder.toString());
 
                 assertThat(store.exitCode()).as(store.err()).isZero();

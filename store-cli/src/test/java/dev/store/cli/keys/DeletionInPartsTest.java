@@ -40,7 +40,7 @@ class DeletionInPartsTest {
             keys.add("d/" + i);
         }
         keys.addAll(List.of("c", "d", "e"));
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(KVGrpc.getDeleteMethod(), this::delete), unary(KVGrpc.getRangeMethod(), this::range))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("del", "d/", "--prefix", "-n", "shop");
 
@@ -59,7 +59,7 @@ class DeletionInPartsTest {
         for (int i = 10; i < 20; i++) {
             keys.add("k" + i);
         }
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(KVGrpc.getDeleteMethod(), this::delete), unary(KVGrpc.getRangeMethod(), this::range))) {
             assertThat(CommandRun.against(member.endpoint()).run("del", "--all").out())
                     .startsWith("deleted 10 keys");
@@ -71,7 +71,7 @@ class DeletionInPartsTest {
     void aDeletionThatWouldHoldUpOtherWritesIsNotAskedForAtOnce() throws IOException {
         keys.addAll(List.of("a", "b"));
         counted = DeletionInParts.MOST_AT_ONCE + 1;
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(KVGrpc.getDeleteMethod(), this::delete), unary(KVGrpc.getRangeMethod(), this::range))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("del", "--all");
 

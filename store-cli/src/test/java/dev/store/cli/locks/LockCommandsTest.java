@@ -56,7 +56,7 @@ class LockCommandsTest {
     @Test
     void listShowsEachLockInATableAndAsJson() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(LocksGrpc.getListLocksMethod(), q -> ListLocksResponse.newBuilder()
+                ScriptedMember.start(unary(LocksGrpc.getListLocksMethod(), q -> ListLocksResponse.newBuilder()
                         .addLocks(LockSummary.newBuilder()
                                 .setName("jobs/nightly")
                                 .setHolderCount(1)
@@ -79,7 +79,7 @@ class LockCommandsTest {
     @Test
     void showTellsWhoHoldsAndWhoWaits() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(LocksGrpc.getDescribeLockMethod(), q -> DescribeLockResponse.newBuilder()
+                ScriptedMember.start(unary(LocksGrpc.getDescribeLockMethod(), q -> DescribeLockResponse.newBuilder()
                         .setHeader(HEADER)
                         .setHolderCount(1)
                         .addHolders(HOLDER)
@@ -105,7 +105,7 @@ class LockCommandsTest {
 
     @Test
     void lockThatNobodyHoldsIsANo() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(LocksGrpc.getDescribeLockMethod(), q -> DescribeLockResponse.getDefaultInstance()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("lock", "show", "l");
 
@@ -117,7 +117,7 @@ class LockCommandsTest {
     @Test
     void putDemandsLocksAndPrintsTheKeyThatASequentialOneGot() throws IOException {
         AtomicReference<PutRequest> seen = new AtomicReference<>();
-        try (ScriptedMember member = ScriptedMember.answering(unary(KVGrpc.getPutMethod(), q -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getPutMethod(), q -> {
             seen.set(q);
             return PutResponse.newBuilder()
                     .setHeader(HEADER)

@@ -34,7 +34,7 @@ class NamespaceCommandsTest {
                         .setQuota(Quota.newBuilder().setKeys(10).setLeases(5))
                         .setUsed(Quota.newBuilder().setKeys(7).setBytes(100)))
                 .build();
-        member = ScriptedMember.answering(
+        member = ScriptedMember.start(
                 ScriptedMember.unary(QuotasGrpc.getListQuotasMethod(), request -> namespaces),
                 ScriptedMember.unary(QuotasGrpc.getSetQuotaMethod(), request -> {
                     set.add(request);

@@ -70,7 +70,7 @@ class ServiceCommandsTest {
     }
 
     private static ScriptedMember resolving(ResolveResponse.Builder answer) throws IOException {
-        return ScriptedMember.answering(unary(
+        return ScriptedMember.start(unary(
                 DiscoveryGrpc.getResolveMethod(), q -> answer.setHeader(HEADER).build()));
     }
 
@@ -145,7 +145,7 @@ class ServiceCommandsTest {
                 .setProtectPercent(0)
                 .setDefaultVersion("2")
                 .build();
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(DiscoveryGrpc.getResolveMethod(), q -> ResolveResponse.newBuilder()
                         .setHeader(HEADER)
                         .setKnown(true)
@@ -181,7 +181,7 @@ class ServiceCommandsTest {
 
     @Test
     void badPoliciesAreRefusedBeforeAnythingIsAsked() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering()) {
+        try (ScriptedMember member = ScriptedMember.start()) {
             CommandRun run =
                     CommandRun.against(member.endpoint()).run("service", "policy", "pay", "--balancing", "fairest");
             assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -195,7 +195,7 @@ class ServiceCommandsTest {
 
     @Test
     void forgetSaysAtWhichRevision() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getForgetServiceMethod(),
                 q -> ForgetServiceResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "forget", "pay");
@@ -215,7 +215,7 @@ class ServiceCommandsTest {
             CommandRun none = CommandRun.against(member.endpoint()).run("service", "check", "pay", "h1", "2");
             assertThat(none.exitCode()).isEqualTo(ExitCode.NO);
         }
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(DiscoveryGrpc.getUpdateCheckMethod(), q -> UpdateCheckResponse.newBuilder()
                         .setHeader(HEADER)
                         .setChanged(true)
@@ -237,7 +237,7 @@ class ServiceCommandsTest {
     @Test
     void deregisterSaysNoWhereThereIsNone() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(DiscoveryGrpc.getDeregisterMethod(), q -> DeregisterResponse.newBuilder()
+                ScriptedMember.start(unary(DiscoveryGrpc.getDeregisterMethod(), q -> DeregisterResponse.newBuilder()
                         .setHeader(HEADER)
                         .setFound(q.getRef().getId().equals("1"))
                         .build()))) {
@@ -254,7 +254,7 @@ class ServiceCommandsTest {
 
     @Test
     void drainCanBeTakenBack() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getUpdateInstanceMethod(),
                 q -> UpdateInstanceResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun.against(member.endpoint()).run("service", "drain", "pay", "h1", "1");
@@ -275,7 +275,7 @@ class ServiceCommandsTest {
                 .setCritical(1)
                 .setLastChangeRevision(41)
                 .build();
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(DiscoveryGrpc.getListServicesMethod(), q -> ListServicesResponse.newBuilder()
                         .setHeader(HEADER)
                         .addServices(pay)
@@ -293,7 +293,7 @@ class ServiceCommandsTest {
 
     @Test
     void instancesOfTwoMachinesAreTwo() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getRegisterMethod(),
                 q -> RegisterResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "register", "pay", "10.0.0.7:80");
@@ -310,7 +310,7 @@ class ServiceCommandsTest {
 
     @Test
     void instanceWhoseCommandCannotBeStartedIsTakenBack() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(
                         DiscoveryGrpc.getRegisterMethod(),
                         q -> RegisterResponse.newBuilder().setHeader(HEADER).build()),
@@ -329,7 +329,7 @@ class ServiceCommandsTest {
 
     @Test
     void registerOfAPersistentInstanceReturnsAtOnce() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(
+        try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getRegisterMethod(),
                 q -> RegisterResponse.newBuilder().setHeader(HEADER).build()))) {
             CommandRun run = CommandRun.against(member.endpoint())
@@ -366,7 +366,7 @@ class ServiceCommandsTest {
     @Test
     void registerSaysWhenItTakesThePlaceOfAnInstanceElsewhere() throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.answering(unary(DiscoveryGrpc.getRegisterMethod(), q -> RegisterResponse.newBuilder()
+                ScriptedMember.start(unary(DiscoveryGrpc.getRegisterMethod(), q -> RegisterResponse.newBuilder()
                         .setReplacedAddress("10.0.0.1")
                         .build()))) {
             assertThat(CommandRun.against(member.endpoint())
@@ -392,7 +392,7 @@ class ServiceCommandsTest {
                         .setRevision(41)
                         .setComplete(true)
                         .build());
-        try (ScriptedMember member = ScriptedMember.answering(stream(DiscoveryGrpc.getWatchServicesMethod(), script))) {
+        try (ScriptedMember member = ScriptedMember.start(stream(DiscoveryGrpc.getWatchServicesMethod(), script))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "pay", "--limit", "1");
 
             assertThat(run.out()).isEqualTo("+ pay/h1/1 at 10.0.0.7  passing\n");
@@ -402,7 +402,7 @@ class ServiceCommandsTest {
 
     @Test
     void watchEndsWhereMembersWouldRefuseItForEver() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(unary(DiscoveryGrpc.getWatchServicesMethod(), request -> {
+        try (ScriptedMember member = ScriptedMember.start(unary(DiscoveryGrpc.getWatchServicesMethod(), request -> {
             throw new StoreException(ErrorCode.INVALID_ARGUMENT, "service: \"bad name\"");
         }))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "bad name");
@@ -414,7 +414,7 @@ class ServiceCommandsTest {
 
     @Test
     void watchWithoutPermissionFailsAtOnce() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.refused(
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.failing(
                 DiscoveryGrpc.getWatchServicesMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "pay");
 

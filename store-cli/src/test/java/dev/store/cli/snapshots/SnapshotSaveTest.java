@@ -43,7 +43,7 @@ class SnapshotSaveTest {
 
     private CommandRun save(List<SnapshotChunk> chunks, String... more) throws Exception {
         try (ScriptedMember member =
-                ScriptedMember.answering(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks))) {
+                ScriptedMember.start(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks))) {
             String[] line = new String[3 + more.length];
             line[0] = "snapshot";
             line[1] = "save";
@@ -77,8 +77,8 @@ class SnapshotSaveTest {
     @Test
     void aMemberWithoutAMajorityIsSavedOnlyIfThatIsSaid() throws Exception {
         byte[] sum = right();
-        try (ScriptedMember survivor = ScriptedMember.answering(
-                new ScriptedMember.Answer<>(MaintenanceGrpc.getSnapshotMethod(), (request, observer) -> {
+        try (ScriptedMember survivor = ScriptedMember.start(
+                new ScriptedMember.Stub<>(MaintenanceGrpc.getSnapshotMethod(), (request, observer) -> {
                     if (request.getOnlyCurrent()) {
                         throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
                     }

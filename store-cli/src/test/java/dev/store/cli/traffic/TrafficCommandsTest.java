@@ -1,6 +1,6 @@
 package dev.store.cli.traffic;
 
-import static dev.store.cli.ScriptedMember.refused;
+import static dev.store.cli.ScriptedMember.failing;
 import static dev.store.cli.ScriptedMember.unary;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,7 +41,7 @@ class TrafficCommandsTest {
     Path folder;
 
     private static ScriptedMember publishing() throws IOException {
-        return ScriptedMember.answering(
+        return ScriptedMember.start(
                 unary(ConfigGrpc.getPublishMethod(), request -> {
                     ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder()
                             .setHeader(ResponseHeader.newBuilder().setRevision(42));
@@ -119,11 +119,11 @@ class TrafficCommandsTest {
     @ValueSource(strings = {"get", "history", "diff", "rollback", "delete"})
     void aServiceWithoutAPolicyIsCalledThatAndNotAnEntry(String command) throws IOException {
         String said = "entry: store.traffic/shpo (expected: an entry of namespace default)";
-        try (ScriptedMember member = ScriptedMember.answering(
-                refused(ConfigGrpc.getGetMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
-                refused(ConfigGrpc.getHistoryMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
-                refused(ConfigGrpc.getDiffMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
-                refused(ConfigGrpc.getDeleteMethod(), ErrorCode.CONFIG_NOT_FOUND, said))) {
+        try (ScriptedMember member = ScriptedMember.start(
+                failing(ConfigGrpc.getGetMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
+                failing(ConfigGrpc.getHistoryMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
+                failing(ConfigGrpc.getDiffMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
+                failing(ConfigGrpc.getDeleteMethod(), ErrorCode.CONFIG_NOT_FOUND, said))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("traffic", command, "shpo");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
@@ -134,7 +134,7 @@ class TrafficCommandsTest {
 
     @Test
     void rollbackGoesToTheVersionBeforeTheNewestUnlessSomebodyElseWasFaster() throws IOException {
-        try (ScriptedMember member = ScriptedMember.answering(
+        try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
                         .setNewestVersion(5)
                         .addVersions(ConfigEntry.newBuilder().setVersion(5))

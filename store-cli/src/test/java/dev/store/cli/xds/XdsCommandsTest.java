@@ -41,7 +41,7 @@ class XdsCommandsTest {
                         .addKinds(taken.toBuilder().setRefusal("no such policy")))
                 .addSilentMembers("n3")
                 .build();
-        member = ScriptedMember.answering(
+        member = ScriptedMember.start(
                 ScriptedMember.unary(XdsGrpc.getListClientsMethod(), request -> clients),
                 ScriptedMember.unary(XdsGrpc.getBootstrapMethod(), request -> {
                     asked.add(request);

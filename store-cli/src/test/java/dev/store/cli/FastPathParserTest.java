@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Checks that the fast-path parser either gives the same result as picocli or leaves the command line to it. */
-class FastLaneTest {
+class FastPathParserTest {
     private final Context context = new CommandRun().context();
 
     @ParameterizedTest
@@ -48,10 +48,10 @@ class FastLaneTest {
                 "range a b --keys-only",
                 "range --limit 5 --long",
             })
-    void readsWhatPicocliReads(String line) throws Exception {
+    void parsesLikePicocli(String line) throws Exception {
         String[] args = line.split(" ");
 
-        Callable<Integer> fast = FastLane.parse(args, context);
+        Callable<Integer> fast = FastPathParser.parse(args, context);
 
         assertThat(fast).as("the fast path accepts: " + line).isNotNull();
         assertThat(fields(fast)).isEqualTo(fields(byPicocli(args)));
@@ -78,8 +78,8 @@ class FastLaneTest {
                 "--help",
                 "gte a"
             })
-    void leavesToPicocliWhatItIsNotSureOf(String line) {
-        assertThat(FastLane.parse(line.split(" "), context)).isNull();
+    void leavesUnusualCommandLinesToPicocli(String line) {
+        assertThat(FastPathParser.parse(line.split(" "), context)).isNull();
     }
 
     @Test
@@ -92,7 +92,7 @@ class FastLaneTest {
                     String[] args = option.arity().max() == 0
                             ? new String[] {command, "k", name}
                             : new String[] {command, "k", name, option.type() == String.class ? "v" : "1"};
-                    Callable<Integer> fast = FastLane.parse(args, context);
+                    Callable<Integer> fast = FastPathParser.parse(args, context);
                     if (fast != null) {
                         assertThat(fields(fast)).as(String.join(" ", args)).isEqualTo(fields(byPicocli(args)));
                     }

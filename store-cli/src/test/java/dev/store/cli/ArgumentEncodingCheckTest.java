@@ -10,22 +10,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rejection of arguments that are not valid UTF-8. */
-class TypedArgumentsTest {
+class ArgumentEncodingCheckTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path typed(byte[] bytes) throws IOException {
-        return Files.write(folder.resolve("cmdline"), bytes);
+        return Files.write(directory.resolve("cmdline"), bytes);
     }
 
     @Test
-    void bytesThatAreNoTextAreRefusedWithTheirPlace() throws IOException {
+    void invalidUtf8IsRejectedWithItsPosition() throws IOException {
         Path latin1 = typed("store\0put\0loc/é\0".getBytes(StandardCharsets.ISO_8859_1));
 
-        assertThat(TypedArguments.trouble(new String[] {"put", "loc/\uFFFD", "1"}, latin1))
+        assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "loc/\uFFFD", "1"}, latin1))
                 .contains("argument 2, character 5")
                 .contains("not UTF-8");
-        assertThat(TypedArguments.trouble(new String[] {"put", "loc/é", "1"}, latin1))
+        assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "loc/é", "1"}, latin1))
                 .isNull();
     }
 
@@ -33,8 +33,8 @@ class TypedArgumentsTest {
     void theReplacementCharacterItselfMayBeTyped() throws IOException {
         Path utf8 = typed("store\0put\0\uFFFD\0".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(TypedArguments.trouble(new String[] {"put", "\uFFFD"}, utf8)).isNull();
-        assertThat(TypedArguments.trouble(new String[] {"put", "\uFFFD"}, folder.resolve("none")))
+        assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "\uFFFD"}, utf8)).isNull();
+        assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "\uFFFD"}, directory.resolve("none")))
                 .isNotNull();
     }
 }

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Translates conventional spellings, such as {@code --version} and {@code help}, into Store's commands. */
-final class FirstWords {
-    private FirstWords() {}
+final class CommandAliases {
+    private CommandAliases() {}
 
     /** Rewrites {@code --version}, {@code -v} and {@code help [COMMAND]}, and returns other arguments unchanged. */
-    static String[] understood(String[] args) {
+    static String[] expand(String[] args) {
         if (args.length == 0) {
             return args;
         }

@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how {@code --timeout} and {@code STORE_TIMEOUT} set the timeout of requests. */
 @Timeout(60)
-class TimeLimitTest {
+class TimeoutTest {
     /** Runs a command line with STORE_TIMEOUT set, and returns the deadline that the member receives, in hours. */
-    private static long hoursGiven(String variable, String... line) throws IOException {
+    private static long deadlineHours(String variable, String... line) throws IOException {
         AtomicLong minutes = new AtomicLong();
-        try (ScriptedMember member = ScriptedMember.answering(ScriptedMember.unary(KVGrpc.getGetMethod(), request -> {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), request -> {
             minutes.set(Context.current().getDeadline().timeRemaining(TimeUnit.MINUTES));
             return GetResponse.newBuilder()
                     .setEntry(KeyValue.getDefaultInstance())
@@ -37,18 +37,18 @@ class TimeLimitTest {
     }
 
     @Test
-    void variableStandsInForTheOption() throws IOException {
-        assertThat(hoursGiven(" 2h ", "get", "k")).isEqualTo(2);
+    void variableAppliesWithoutTheOption() throws IOException {
+        assertThat(deadlineHours(" 2h ", "get", "k")).isEqualTo(2);
     }
 
     @Test
-    void optionGoesBeforeTheVariable() throws IOException {
-        assertThat(hoursGiven("soon", "get", "k", "--timeout", "3h")).isEqualTo(3);
+    void optionOverridesTheVariable() throws IOException {
+        assertThat(deadlineHours("soon", "get", "k", "--timeout", "3h")).isEqualTo(3);
     }
 
     @ParameterizedTest
     @CsvSource({"get k, soon", "watch k, 0s", "member promote n1, 2d"})
-    void variableThatIsNoTimeLimitIsNamed(String line, String value) {
+    void invalidVariableIsNamedInTheError(String line, String value) {
         CommandRun run =
                 CommandRun.against("127.0.0.1:1").with("STORE_TIMEOUT", value).run(line.split(" ", -1));
 
@@ -58,7 +58,7 @@ class TimeLimitTest {
 
     @ParameterizedTest
     @CsvSource({"500ms, 500", "5s, 2000", "30s, 10000"})
-    void membersThatAreAskedInTurnShareALongLimit(String limit, long millisOfEach) {
+    void membersQueriedInTurnShareALongTimeout(String limit, long millisOfEach) {
         ConnectionOptions options = new ConnectionOptions();
         assertThat(options.value("--timeout", limit)).isTrue();
 

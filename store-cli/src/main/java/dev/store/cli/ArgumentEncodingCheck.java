@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
  * Rejects arguments that are not valid UTF-8. The JVM decodes every invalid byte as U+FFFD, so two different keys would
  * otherwise become the same key.
  */
-final class TypedArguments {
-    private static final char REPLACED = '\uFFFD';
+final class ArgumentEncodingCheck {
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
-    private TypedArguments() {}
+    private ArgumentEncodingCheck() {}
 
     /**
      * Returns an error message if an argument is not valid UTF-8, and null otherwise.
      *
-     * @param typed the file with the raw command line; if it is readable and contains a real U+FFFD, that character is
+     * @param rawCommandLine the file with the raw command line; if it is readable and contains a real U+FFFD, that character is
      *     accepted
      */
-    static @Nullable String trouble(String[] args, Path typed) {
+    static @Nullable String findError(String[] args, Path rawCommandLine) {
         for (int i = 0; i < args.length; i++) {
-            int at = args[i].indexOf(REPLACED);
-            if (at >= 0 && !isText(typed)) {
+            int at = args[i].indexOf(REPLACEMENT_CHARACTER);
+            if (at >= 0 && !containsReplacementCharacter(rawCommandLine)) {
                 return "argument " + (i + 1) + ", character " + (at + 1)
                         + ": bytes that are not UTF-8 (expected: UTF-8 text; pass binary data in a file or"
                         + " on standard input)";
@@ -35,10 +35,10 @@ final class TypedArguments {
         return null;
     }
 
-    private static boolean isText(Path typed) {
+    private static boolean containsReplacementCharacter(Path rawCommandLine) {
         try {
-            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(typed));
-            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().indexOf(REPLACED) >= 0;
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(rawCommandLine));
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().indexOf(REPLACEMENT_CHARACTER) >= 0;
         } catch (CharacterCodingException e) {
             return false;
         } catch (IOException e) {

@@ -10,8 +10,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Parses simple forms of the most frequent commands without picocli, which reduces their start-up time. */
-final class FastLane {
-    private FastLane() {}
+final class FastPathParser {
+    private FastPathParser() {}
 
     /** Returns the parsed command, or null if the arguments need picocli. */
     static @Nullable Callable<Integer> parse(String[] args, Context context) {
@@ -19,15 +19,15 @@ final class FastLane {
             return null;
         }
         return switch (args[0]) {
-            case "get" -> filled(new GetCommand(context), args);
-            case "put" -> filled(new PutCommand(context), args);
-            case "del" -> filled(new DelCommand(context), args);
-            case "range" -> filled(new RangeCommand(context), args);
+            case "get" -> parseInto(new GetCommand(context), args);
+            case "put" -> parseInto(new PutCommand(context), args);
+            case "del" -> parseInto(new DelCommand(context), args);
+            case "range" -> parseInto(new RangeCommand(context), args);
             default -> null;
         };
     }
 
-    static <C extends Callable<Integer> & FastOptions> @Nullable C filled(C command, String[] args) {
+    static <C extends Callable<Integer> & FastOptions> @Nullable C parseInto(C command, String[] args) {
         int parameters = 0;
         for (int i = 1; i < args.length; i++) {
             String arg = args[i];
