@@ -27,7 +27,7 @@ public final class AccessCommands extends GroupCommand {
     /** Builds {@code store access} with its subcommands. */
     public static CommandLine tree(Context context) {
         return new CommandLine(new AccessCommands(context))
-                .addSubcommand(new AccessCheck(context))
+                .addSubcommand(new AccessCheckCommand(context))
                 .addSubcommand(new AccessModeCommand(context))
                 .addSubcommand(new AccessRecover(context));
     }

@@ -64,15 +64,15 @@ final class AccessRecover extends OfflineCommand {
 
     private String request(long timeoutMillis) throws IOException {
         Path request = directory.resolve(RecoveryFiles.REQUEST);
-        Path answer = directory.resolve(RecoveryFiles.TOKEN);
-        Files.deleteIfExists(answer);
+        Path tokenFile = directory.resolve(RecoveryFiles.TOKEN);
+        Files.deleteIfExists(tokenFile);
         try {
             Files.createFile(request);
         } catch (FileAlreadyExistsException e) {
             // An earlier request is still pending, and its token can be used too.
         }
         long start = System.nanoTime();
-        while (!Files.exists(answer)) {
+        while (!Files.exists(tokenFile)) {
             if (System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
                 Files.deleteIfExists(request);
                 throw new LocalFailure(
@@ -83,8 +83,8 @@ final class AccessRecover extends OfflineCommand {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        String token = Files.readString(answer).strip();
-        Files.deleteIfExists(answer);
+        String token = Files.readString(tokenFile).strip();
+        Files.deleteIfExists(tokenFile);
         return token;
     }
 }

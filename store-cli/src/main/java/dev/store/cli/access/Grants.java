@@ -16,9 +16,9 @@ final class Grants {
         if (grant.hasNames()) {
             what += " " + names(grant.getNames());
         }
-        boolean ofCluster = KindName.of(grant.getKind()).equals("cluster")
+        boolean clusterWide = KindName.of(grant.getKind()).equals("cluster")
                 || KindName.of(grant.getKind()).equals("access");
-        if (ofCluster) {
+        if (clusterWide) {
             return what;
         }
         String namespace = grant.getNamespace();

@@ -18,7 +18,7 @@ enum KindName {
     }
 
     /** Returns whether this type is cluster-wide, and so has neither a namespace nor resource names. */
-    boolean ofCluster() {
+    boolean isClusterWide() {
         return this == cluster || this == access;
     }
 

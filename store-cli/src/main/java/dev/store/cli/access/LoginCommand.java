@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class LoginCommand extends CallCommand {
     /** Password hashing is slow by design, and can take seconds on a busy member. */
-    private static final long USUAL_TIMEOUT_MILLIS = 30_000;
+    private static final long DEFAULT_TIMEOUT_MILLIS = 30_000;
 
     @Parameters(
             index = "0",
@@ -62,52 +62,52 @@ public final class LoginCommand extends CallCommand {
 
     @Override
     protected Calls calls() {
-        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(USUAL_TIMEOUT_MILLIS));
+        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
     }
 
     @Override
     protected int run(Calls calls) throws IOException {
         KnownFile file = KnownFile.of(context.environment());
-        KnownClusters known = file.read();
-        Reach reach = cluster.reach(context.environment());
-        String name = reach.context().isEmpty() ? freeName(known) : reach.context();
-        KnownCluster kept = known.all().getOrDefault(name, KnownCluster.unknown());
-        String who = who(kept);
+        KnownClusters contexts = file.read();
+        Reach connection = cluster.reach(context.environment());
+        String name = connection.context().isEmpty() ? freeName(contexts) : connection.context();
+        KnownCluster saved = contexts.all().getOrDefault(name, KnownCluster.unknown());
+        String userName = userName(saved);
         LoginRequest request = LoginRequest.newBuilder()
-                .setUser(who)
-                .setPassword(password.known(context, who))
+                .setUser(userName)
+                .setPassword(password.readCurrent(context, userName))
                 .setTtlMs(Durations.parseMillis("--ttl", ttl))
                 .build();
         LoginResponse response = calls.unary(AccessMethods.login(), request);
-        KnownCluster changed = (reach.context().isEmpty() ? madeOf(reach.variables()) : kept)
-                .with(KnownCluster.USER, who)
+        KnownCluster changed = (connection.context().isEmpty() ? contextFrom(connection.variables()) : saved)
+                .with(KnownCluster.USER, userName)
                 .with(KnownCluster.TOKEN, response.getToken());
-        KnownClusters all = known.with(name, changed);
-        boolean first = known.current().isEmpty() && reach.context().isEmpty();
+        KnownClusters all = contexts.with(name, changed);
+        boolean first = contexts.current().isEmpty() && connection.context().isEmpty();
         file.write(first ? all.using(name) : all);
-        return print(who, name, response, first || known.current().equals(name));
+        return print(userName, name, response, first || contexts.current().equals(name));
     }
 
-    private String who(KnownCluster kept) {
-        String last = kept.get(KnownCluster.USER);
-        String who = !user.isEmpty()
+    private String userName(KnownCluster saved) {
+        String last = saved.get(KnownCluster.USER);
+        String userName = !user.isEmpty()
                 ? user
                 : !last.isEmpty() ? last : context.environment().getOrDefault("USER", "");
-        if (who.isEmpty()) {
+        if (userName.isEmpty()) {
             throw new IllegalArgumentException("USER: missing (expected: your user name)");
         }
-        return who;
+        return userName;
     }
 
-    private static String freeName(KnownClusters known) {
+    private static String freeName(KnownClusters contexts) {
         String name = "default";
-        for (int number = 2; known.all().containsKey(name); number++) {
+        for (int number = 2; contexts.all().containsKey(name); number++) {
             name = "default-" + number;
         }
         return name;
     }
 
-    private static KnownCluster madeOf(Map<String, String> variables) {
+    private static KnownCluster contextFrom(Map<String, String> variables) {
         return KnownCluster.unknown()
                 .with(KnownCluster.ENDPOINTS, variables.getOrDefault("STORE_ENDPOINTS", ""))
                 .with(KnownCluster.CA, Reach.absolute(variables.getOrDefault("STORE_CA", "")))
@@ -116,18 +116,18 @@ public final class LoginCommand extends CallCommand {
                 .with(KnownCluster.SERVER_NAME, variables.getOrDefault("STORE_SERVER_NAME", ""));
     }
 
-    private int print(String who, String name, LoginResponse response, boolean current) throws IOException {
+    private int print(String userName, String name, LoginResponse response, boolean current) throws IOException {
         if (json()) {
             context.println(new Json()
                     .object()
-                    .field("user", who)
+                    .field("user", userName)
                     .field("context", name)
                     .field("expires_at_ms", response.getExpiresAtMs())
                     .endObject()
                     .take());
             return ExitCode.OK;
         }
-        context.println("logged in as " + who + " until " + Text.time(response.getExpiresAtMs()) + ", context " + name);
+        context.println("logged in as " + userName + " until " + Text.time(response.getExpiresAtMs()) + ", context " + name);
         if (!current) {
             context.err()
                     .println("store: this is not the current context; select it with --context " + name

@@ -25,10 +25,10 @@ public final class LogoutCommand extends CallCommand {
     @Override
     protected int run(Calls calls) throws IOException {
         KnownFile file = KnownFile.of(context.environment());
-        KnownClusters known = file.read();
+        KnownClusters contexts = file.read();
         String name = cluster.reach(context.environment()).context();
-        KnownCluster kept = known.all().get(name);
-        if (kept == null || kept.get(KnownCluster.TOKEN).isEmpty()) {
+        KnownCluster saved = contexts.all().get(name);
+        if (saved == null || saved.get(KnownCluster.TOKEN).isEmpty()) {
             context.err().println("store: not logged in");
             return ExitCode.NO;
         }
@@ -41,7 +41,7 @@ public final class LogoutCommand extends CallCommand {
                         .println("store: the token was deleted locally, but may still be valid: " + e.getMessage());
             }
         }
-        file.write(known.with(name, kept.with(KnownCluster.TOKEN, "")));
+        file.write(contexts.with(name, saved.with(KnownCluster.TOKEN, "")));
         context.println(
                 json() ? new Json().object().field("context", name).endObject().take() : "logged out, context " + name);
         return ExitCode.OK;

@@ -34,10 +34,10 @@ public final class PasswdCommand extends CallCommand {
 
     @Override
     protected int run(Calls calls) throws IOException {
-        Password.Change change = password.change(context, user);
+        Password.Change change = password.readChange(context, user);
         ChangePasswordRequest request = ChangePasswordRequest.newBuilder()
                 .setUser(user)
-                .setPassword(change.present())
+                .setPassword(change.current())
                 .setNewPassword(change.next())
                 .build();
         return printChange(

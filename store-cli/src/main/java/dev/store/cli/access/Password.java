@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
  * the machine can see the command line.
  */
 final class Password {
-    private static final int MOST_BYTES = 4096;
+    private static final int MAX_BYTES = 4096;
 
     @Option(
             names = "--password-stdin",
@@ -22,14 +22,14 @@ final class Password {
     boolean fromInput;
 
     /** Reads the user's current password. */
-    String known(Context context, String user) throws IOException {
-        return fromInput ? piped(context) : typed("Password for " + user + ": ");
+    String readCurrent(Context context, String user) throws IOException {
+        return fromInput ? readFromInput(context) : typed("Password for " + user + ": ");
     }
 
     /** Reads a new password. On a terminal it must be typed twice. */
-    String fresh(Context context, String user) throws IOException {
+    String readNew(Context context, String user) throws IOException {
         if (fromInput) {
-            return piped(context);
+            return readFromInput(context);
         }
         String first = typed("New password for " + user + ": ");
         if (!first.equals(typed("Repeat the password: "))) {
@@ -41,10 +41,10 @@ final class Password {
     /**
      * The two passwords of a password change.
      *
-     * @param present the current password
+     * @param current the current password
      * @param next the new password
      */
-    record Change(String present, String next) {
+    record Change(String current, String next) {
         /** Omits the passwords. */
         @Override
         public String toString() {
@@ -53,11 +53,11 @@ final class Password {
     }
 
     /** Reads the current and the new password. On standard input, each is one line. */
-    Change change(Context context, String user) throws IOException {
+    Change readChange(Context context, String user) throws IOException {
         if (!fromInput) {
-            return new Change(known(context, user), fresh(context, user));
+            return new Change(readCurrent(context, user), readNew(context, user));
         }
-        String[] lines = piped(context).split("\r?\n", -1);
+        String[] lines = readFromInput(context).split("\r?\n", -1);
         if (lines.length != 2 || lines[0].isEmpty() || lines[1].isEmpty()) {
             throw new IllegalArgumentException(
                     "passwords: " + (lines.length == 1 ? "one line" : lines.length + " lines")
@@ -66,8 +66,8 @@ final class Password {
         return new Change(lines[0], lines[1]);
     }
 
-    private static String piped(Context context) throws IOException {
-        String text = Input.standardInput(context, MOST_BYTES).toStringUtf8();
+    private static String readFromInput(Context context) throws IOException {
+        String text = Input.standardInput(context, MAX_BYTES).toStringUtf8();
         // Remove only the trailing newline that echo adds. Spaces may be part of the password.
         String password = text.endsWith("\r\n")
                 ? text.substring(0, text.length() - 2)

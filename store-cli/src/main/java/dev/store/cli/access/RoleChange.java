@@ -31,7 +31,7 @@ abstract class RoleChange extends CallCommand {
     String name;
 
     @Mixin
-    final What what = new What();
+    final ResourceOptions resource = new ResourceOptions();
 
     RoleChange(Context context) {
         super(context);
@@ -40,16 +40,16 @@ abstract class RoleChange extends CallCommand {
     @Override
     protected final int run(Calls calls) throws IOException {
         Grant.Builder grant = Grant.newBuilder()
-                .setNamespace(what.kind.ofCluster() ? "" : namespace())
-                .setKind(what.kind.kind);
+                .setNamespace(resource.kind.isClusterWide() ? "" : namespace())
+                .setKind(resource.kind.kind);
         ActionName.parse(actions).forEach(each -> grant.addActions(each.action));
-        KeySelector names = what.names(name);
+        KeySelector names = resource.names(name);
         if (names != null) {
             grant.setNames(names);
         }
         ChangeRoleRequest request = change(ChangeRoleRequest.newBuilder().setName(role), grant.build());
         return printChange(
-                role + ": " + done() + " " + Grants.text(grant.build()),
+                role + ": " + pastTenseVerb() + " " + Grants.text(grant.build()),
                 calls.unary(AccessMethods.changeRole(), request).getHeader());
     }
 
@@ -57,5 +57,5 @@ abstract class RoleChange extends CallCommand {
     abstract ChangeRoleRequest change(ChangeRoleRequest.Builder request, Grant grant);
 
     /** Returns the verb for the confirmation message. */
-    abstract String done();
+    abstract String pastTenseVerb();
 }

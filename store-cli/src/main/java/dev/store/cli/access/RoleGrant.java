@@ -29,7 +29,7 @@ final class RoleGrant extends RoleChange {
     }
 
     @Override
-    String done() {
+    String pastTenseVerb() {
         return "granted";
     }
 }

@@ -29,7 +29,7 @@ final class RoleRevoke extends RoleChange {
     }
 
     @Override
-    String done() {
+    String pastTenseVerb() {
         return "revoked";
     }
 }

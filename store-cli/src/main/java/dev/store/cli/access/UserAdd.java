@@ -53,7 +53,7 @@ final class UserAdd extends CallCommand {
         if (noPassword) {
             request.setNoPassword(true);
         } else {
-            request.setPassword(password.fresh(context, user));
+            request.setPassword(password.readNew(context, user));
         }
         return printChange(
                 "added " + user,

@@ -17,7 +17,7 @@ final class UserGrant extends UserRoles {
     }
 
     @Override
-    String done(String listed) {
+    String confirmation(String listed) {
         return "granted " + listed + " to " + user;
     }
 }

@@ -27,7 +27,7 @@ final class UserPasswd extends CallCommand {
     protected int run(Calls calls) throws IOException {
         ChangeUserRequest request = ChangeUserRequest.newBuilder()
                 .setName(user)
-                .setPassword(password.fresh(context, user))
+                .setPassword(password.readNew(context, user))
                 .build();
         return printChange(
                 "changed the password of " + user,

@@ -17,7 +17,7 @@ final class UserRevoke extends UserRoles {
     }
 
     @Override
-    String done(String listed) {
+    String confirmation(String listed) {
         return "revoked " + listed + " from " + user;
     }
 }

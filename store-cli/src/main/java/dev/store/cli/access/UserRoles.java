@@ -27,7 +27,7 @@ abstract class UserRoles extends CallCommand {
     protected final int run(Calls calls) throws IOException {
         ChangeUserRequest request = change(ChangeUserRequest.newBuilder().setName(user));
         return printChange(
-                done(String.join(", ", roles)),
+                confirmation(String.join(", ", roles)),
                 calls.unary(AccessMethods.changeUser(), request).getHeader());
     }
 
@@ -35,5 +35,5 @@ abstract class UserRoles extends CallCommand {
     abstract ChangeUserRequest change(ChangeUserRequest.Builder request);
 
     /** Returns the confirmation message. */
-    abstract String done(String listed);
+    abstract String confirmation(String listed);
 }

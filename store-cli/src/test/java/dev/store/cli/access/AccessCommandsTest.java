@@ -53,17 +53,17 @@ class AccessCommandsTest {
             .build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private CommandRun run(ScriptedMember member, String... line) {
         return CommandRun.against(member.endpoint())
-                .with("STORE_CONFIG", folder.resolve("contexts.yaml").toString())
+                .with("STORE_CONFIG", directory.resolve("contexts.yaml").toString())
                 .withInput("secret horse\n")
                 .run(line);
     }
 
     @Test
-    void whoLogsInIsKnownToTheCommandsThatFollow() throws IOException {
+    void laterCommandsUseTheLoginToken() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getLoginMethod(), request -> LoginResponse.newBuilder()
                         .setToken("token of " + request.getUser().length())
@@ -80,7 +80,7 @@ class AccessCommandsTest {
             assertThat(spaced.exitCode()).as(spaced.err()).isEqualTo(ExitCode.OK);
             assertThat(spaced.out()).isEqualTo("logged in as alice until 1970-01-01T00:00:01Z, context default\n");
             assertThat(((LoginRequest) member.requests().get(0)).getPassword()).isEqualTo("secret horse");
-            Path file = folder.resolve("contexts.yaml");
+            Path file = directory.resolve("contexts.yaml");
             Files.writeString(file, Files.readString(file).replace("token of 5", "token-5"));
 
             assertThat(run(member, "whoami").out())
@@ -95,35 +95,35 @@ class AccessCommandsTest {
 
     @Test
     void recoveryPrintsTheTokenThatTheMemberWritesAndLeavesNoFile() throws Exception {
-        Files.writeString(folder.resolve("IDENTITY"), "");
-        Files.writeString(folder.resolve(RecoveryFiles.TOKEN), "stale");
-        try (WatchService member = folder.getFileSystem().newWatchService()) {
-            folder.register(member, StandardWatchEventKinds.ENTRY_CREATE);
+        Files.writeString(directory.resolve("IDENTITY"), "");
+        Files.writeString(directory.resolve(RecoveryFiles.TOKEN), "stale");
+        try (WatchService member = directory.getFileSystem().newWatchService()) {
+            directory.register(member, StandardWatchEventKinds.ENTRY_CREATE);
             CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> recover("30s"));
             member.take();
-            Files.delete(folder.resolve(RecoveryFiles.REQUEST));
-            Files.move(Files.writeString(folder.resolve("part"), "stt_fresh\n"), folder.resolve(RecoveryFiles.TOKEN));
+            Files.delete(directory.resolve(RecoveryFiles.REQUEST));
+            Files.move(Files.writeString(directory.resolve("part"), "stt_fresh\n"), directory.resolve(RecoveryFiles.TOKEN));
 
             assertThat(run.get().out()).isEqualTo("stt_fresh\n");
         }
-        assertThat(folder.toFile().list()).containsExactly("IDENTITY");
+        assertThat(directory.toFile().list()).containsExactly("IDENTITY");
     }
 
     @Test
     void recoveryNeedsADataDirectoryWithARunningMember() throws IOException {
         assertThat(recover("100ms").exitCode()).isEqualTo(ExitCode.USAGE);
-        Files.writeString(folder.resolve("IDENTITY"), "");
+        Files.writeString(directory.resolve("IDENTITY"), "");
 
         assertThat(recover("100ms").exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
-        assertThat(folder.toFile().list()).containsExactly("IDENTITY");
+        assertThat(directory.toFile().list()).containsExactly("IDENTITY");
     }
 
     private CommandRun recover(String timeout) {
-        return CommandRun.against("127.0.0.1:1").run("access", "recover", folder.toString(), "--timeout", timeout);
+        return CommandRun.against("127.0.0.1:1").run("access", "recover", directory.toString(), "--timeout", timeout);
     }
 
     @Test
-    void aPasswordIsChangedByTwoLines() throws IOException {
+    void passwdReadsTwoLinesFromStandardInput() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangePasswordMethod(), request -> ChangePasswordResponse.getDefaultInstance()))) {
             CommandRun one = run(member, "passwd", "alice", "--password-stdin");
@@ -144,7 +144,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void aStarAtTheEndOfANameMeansAllThatBeginSo() throws IOException {
+    void aTrailingAsteriskMeansAPrefix() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeRoleMethod(), request -> ChangeRoleResponse.getDefaultInstance()))) {
             run(member, "role", "grant", "shop", "read,write", "shop/*");
@@ -165,7 +165,7 @@ class AccessCommandsTest {
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);
             assertThat(run.err()).doesNotContain("horse");
-            assertThat(folder).isEmptyDirectory();
+            assertThat(directory).isEmptyDirectory();
         }
     }
 
@@ -198,7 +198,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void aGrantIsTypedAsItIsShown() throws IOException {
+    void roleGrantSendsAndPrintsTheGrant() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeRoleMethod(), request -> ChangeRoleResponse.getDefaultInstance()))) {
             CommandRun run = run(member, "role", "grant", "shop", "write,read", "shop/", "--prefix");
@@ -214,7 +214,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void usersAndTokensAreMadeWithTheirRoles() throws IOException {
+    void usersAndTokensAreCreatedWithTheirRoles() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeUserMethod(), request -> ChangeUserResponse.getDefaultInstance()),
                 unary(AccessGrpc.getListUsersMethod(), request -> ListUsersResponse.newBuilder()

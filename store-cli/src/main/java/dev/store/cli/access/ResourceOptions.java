@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that select the resources of a permission. */
-final class What {
+final class ResourceOptions {
     @Option(
             names = "--kind",
             paramLabel = "KIND",
@@ -40,7 +40,7 @@ final class What {
             }
             return null;
         }
-        if (kind.ofCluster()) {
+        if (kind.isClusterWide()) {
             throw new IllegalArgumentException(
                     "RESOURCE: \"" + name + "\" (expected: no name; the resource type " + kind + " has no names)");
         }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  store access check token:ci write app/ --prefix -n eu",
             "  store access check alice manage --kind cluster"
         })
-final class AccessCheck extends CallCommand {
+final class AccessCheckCommand extends CallCommand {
     @Parameters(index = "0", paramLabel = "PRINCIPAL", description = "A user name, or token:NAME.")
     String principal = "";
 
@@ -48,9 +48,9 @@ final class AccessCheck extends CallCommand {
     String name;
 
     @Mixin
-    final What what = new What();
+    final ResourceOptions resource = new ResourceOptions();
 
-    AccessCheck(Context context) {
+    AccessCheckCommand(Context context) {
         super(context);
     }
 
@@ -58,10 +58,10 @@ final class AccessCheck extends CallCommand {
     protected int run(Calls calls) throws IOException {
         CheckAccessRequest.Builder request = CheckAccessRequest.newBuilder()
                 .setPrincipal(principal)
-                .setNamespace(what.kind.ofCluster() ? "" : namespace())
-                .setKind(what.kind.kind)
+                .setNamespace(resource.kind.isClusterWide() ? "" : namespace())
+                .setKind(resource.kind.kind)
                 .setAction(action.action);
-        KeySelector names = what.names(name);
+        KeySelector names = resource.names(name);
         if (names != null) {
             request.setNames(names);
         }
