@@ -4,7 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.files.BuildProperties;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
@@ -36,7 +36,7 @@ final class VersionCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Map<String, StatusResponse> members = clientOnly ? Map.of() : members();
         if (json()) {
             Json document = new Json()
@@ -66,7 +66,7 @@ final class VersionCommand extends CallCommand {
         Map<String, StatusResponse> versions = new LinkedHashMap<>();
         List<Endpoint> endpoints = cluster.endpoints(context.environment());
         for (Endpoint endpoint : endpoints) {
-            try (Calls each =
+            try (BlockingClient each =
                     calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
                 versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {

@@ -5,7 +5,7 @@ import dev.store.api.v1.CheckAccessResponse;
 import dev.store.api.v1.DecidingGrant;
 import dev.store.api.v1.KeySelector;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -55,7 +55,7 @@ final class AccessCheckCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         CheckAccessRequest.Builder request = CheckAccessRequest.newBuilder()
                 .setPrincipal(principal)
                 .setNamespace(resource.kind.isClusterWide() ? "" : namespace())

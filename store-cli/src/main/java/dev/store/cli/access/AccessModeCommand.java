@@ -5,7 +5,7 @@ import dev.store.api.v1.AccessStatusRequest;
 import dev.store.api.v1.AccessStatusResponse;
 import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -56,7 +56,7 @@ final class AccessModeCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (wanted != null) {
             SetAccessModeRequest request =
                     SetAccessModeRequest.newBuilder().setMode(wanted.mode).build();

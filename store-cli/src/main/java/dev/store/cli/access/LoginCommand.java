@@ -3,7 +3,7 @@ package dev.store.cli.access;
 import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.LoginResponse;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -61,12 +61,12 @@ public final class LoginCommand extends CallCommand {
     }
 
     @Override
-    protected Calls calls() {
+    protected BlockingClient calls() {
         return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         KnownFile file = KnownFile.of(context.environment());
         KnownClusters contexts = file.read();
         Reach connection = cluster.reach(context.environment());

@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.LogoutRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -23,7 +23,7 @@ public final class LogoutCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         KnownFile file = KnownFile.of(context.environment());
         KnownClusters contexts = file.read();
         String name = cluster.reach(context.environment()).context();

@@ -2,7 +2,7 @@ package dev.store.cli.access;
 
 import dev.store.api.v1.ChangePasswordRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class PasswdCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Password.Change change = password.readChange(context, user);
         ChangePasswordRequest request = ChangePasswordRequest.newBuilder()
                 .setUser(user)

@@ -2,7 +2,7 @@ package dev.store.cli.access;
 
 import dev.store.api.v1.ChangeRoleRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class RoleAdd extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ChangeRoleRequest request =
                 ChangeRoleRequest.newBuilder().setName(name).setCreate(true).build();
         return printChange(

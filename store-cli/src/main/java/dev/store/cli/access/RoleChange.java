@@ -4,7 +4,7 @@ import dev.store.api.v1.ChangeRoleRequest;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -38,7 +38,7 @@ abstract class RoleChange extends CallCommand {
     }
 
     @Override
-    protected final int run(Calls calls) throws IOException {
+    protected final int run(BlockingClient calls) throws IOException {
         Grant.Builder grant = Grant.newBuilder()
                 .setNamespace(resource.kind.isClusterWide() ? "" : namespace())
                 .setKind(resource.kind.kind);

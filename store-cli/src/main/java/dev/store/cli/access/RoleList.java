@@ -3,7 +3,7 @@ package dev.store.cli.access;
 import dev.store.api.v1.AccessRole;
 import dev.store.api.v1.ListRolesRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -30,7 +30,7 @@ final class RoleList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<AccessRole> roles = listing("roles", COLUMNS);
         roles.add(calls.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
                 .getRolesList());

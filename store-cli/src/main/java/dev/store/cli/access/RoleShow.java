@@ -6,7 +6,7 @@ import dev.store.api.v1.AccessRole;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.ListRolesRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -26,7 +26,7 @@ final class RoleShow extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         for (AccessRole role : calls.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
                 .getRolesList()) {
             if (role.getName().equals(name)) {

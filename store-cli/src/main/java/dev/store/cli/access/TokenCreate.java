@@ -3,7 +3,7 @@ package dev.store.cli.access;
 import dev.store.api.v1.CreateTokenRequest;
 import dev.store.api.v1.CreateTokenResponse;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -50,7 +50,7 @@ final class TokenCreate extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         CreateTokenRequest request = CreateTokenRequest.newBuilder()
                 .setName(name)
                 .addAllRoles(roles)

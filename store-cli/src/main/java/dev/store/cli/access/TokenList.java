@@ -3,7 +3,7 @@ package dev.store.cli.access;
 import dev.store.api.v1.AccessToken;
 import dev.store.api.v1.ListTokensRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -29,7 +29,7 @@ final class TokenList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<AccessToken> tokens = listing("tokens", COLUMNS);
         tokens.add(calls.unary(AccessMethods.listTokens(), ListTokensRequest.getDefaultInstance())
                 .getTokensList());

@@ -2,7 +2,7 @@ package dev.store.cli.access;
 
 import dev.store.api.v1.ChangeUserRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class UserAdd extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ChangeUserRequest.Builder request =
                 ChangeUserRequest.newBuilder().setName(user).setCreate(true).addAllAddRoles(roles);
         if (noPassword) {

@@ -3,7 +3,7 @@ package dev.store.cli.access;
 import dev.store.api.v1.AccessUser;
 import dev.store.api.v1.ListUsersRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -29,7 +29,7 @@ final class UserList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<AccessUser> users = listing("users", COLUMNS);
         users.add(calls.unary(AccessMethods.listUsers(), ListUsersRequest.getDefaultInstance())
                 .getUsersList());

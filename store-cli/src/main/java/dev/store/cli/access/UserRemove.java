@@ -2,7 +2,7 @@ package dev.store.cli.access;
 
 import dev.store.api.v1.DeleteUserRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -20,7 +20,7 @@ final class UserRemove extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         DeleteUserRequest request = DeleteUserRequest.newBuilder().setName(name).build();
         return printChange(
                 "removed " + name,

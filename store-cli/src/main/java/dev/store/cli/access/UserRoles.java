@@ -2,7 +2,7 @@ package dev.store.cli.access;
 
 import dev.store.api.v1.ChangeUserRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -24,7 +24,7 @@ abstract class UserRoles extends CallCommand {
     }
 
     @Override
-    protected final int run(Calls calls) throws IOException {
+    protected final int run(BlockingClient calls) throws IOException {
         ChangeUserRequest request = change(ChangeUserRequest.newBuilder().setName(user));
         return printChange(
                 confirmation(String.join(", ", roles)),

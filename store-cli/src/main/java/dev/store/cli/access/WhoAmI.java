@@ -4,7 +4,7 @@ import dev.store.api.v1.Grant;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -21,7 +21,7 @@ public final class WhoAmI extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         WhoAmIResponse me = calls.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance());
         String mode = AccessModeCommand.ModeName.of(me.getMode());
         if (json()) {

@@ -106,12 +106,12 @@ public final class AccessMethods {
         return write("RevokeToken", RevokeTokenResponse.parser());
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String name, Parser<R> answers) {
-        return new Method<>("/store.v1.Access/" + name, answers, Method.Effect.READ);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String name, Parser<R> responses) {
+        return new Method<>("/store.v1.Access/" + name, responses, Method.Effect.READ);
     }
 
     /** These writes carry no operation id, so they are not idempotent. */
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> answers) {
-        return new Method<>("/store.v1.Access/" + name, answers, Method.Effect.WRITE);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> responses) {
+        return new Method<>("/store.v1.Access/" + name, responses, Method.Effect.WRITE);
     }
 }

@@ -105,11 +105,11 @@ public final class ConfigMethods {
         return read("Receipts", ConfigReceiptsResponse.parser());
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String name, Parser<R> answers) {
-        return new Method<>("/store.v1.Config/" + name, answers, Method.Effect.READ);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String name, Parser<R> responses) {
+        return new Method<>("/store.v1.Config/" + name, responses, Method.Effect.READ);
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> answers) {
-        return new Method<>("/store.v1.Config/" + name, answers, Method.Effect.WRITE_BY_ID);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> responses) {
+        return new Method<>("/store.v1.Config/" + name, responses, Method.Effect.IDEMPOTENT_WRITE);
     }
 }

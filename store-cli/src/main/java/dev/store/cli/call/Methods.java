@@ -118,19 +118,19 @@ public final class Methods {
     }
 
     public static Method<AddLearnerRequest, MemberChangeResponse> addLearner() {
-        return once("/store.v1.Cluster/AddLearner", MemberChangeResponse.parser());
+        return nonIdempotentWrite("/store.v1.Cluster/AddLearner", MemberChangeResponse.parser());
     }
 
     public static Method<PromoteRequest, MemberChangeResponse> promote() {
-        return once("/store.v1.Cluster/Promote", MemberChangeResponse.parser());
+        return nonIdempotentWrite("/store.v1.Cluster/Promote", MemberChangeResponse.parser());
     }
 
     public static Method<RemoveRequest, MemberChangeResponse> remove() {
-        return once("/store.v1.Cluster/Remove", MemberChangeResponse.parser());
+        return nonIdempotentWrite("/store.v1.Cluster/Remove", MemberChangeResponse.parser());
     }
 
     public static Method<TransferLeadershipRequest, TransferLeadershipResponse> transferLeadership() {
-        return once("/store.v1.Cluster/TransferLeadership", TransferLeadershipResponse.parser());
+        return nonIdempotentWrite("/store.v1.Cluster/TransferLeadership", TransferLeadershipResponse.parser());
     }
 
     public static Method<StatusRequest, StatusResponse> status() {
@@ -173,15 +173,15 @@ public final class Methods {
         return read("/store.v1.Discovery/Resolve", ResolveResponse.parser());
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String path, Parser<R> answers) {
-        return new Method<>(path, answers, Method.Effect.READ);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String path, Parser<R> responses) {
+        return new Method<>(path, responses, Method.Effect.READ);
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String path, Parser<R> answers) {
-        return new Method<>(path, answers, Method.Effect.WRITE_BY_ID);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String path, Parser<R> responses) {
+        return new Method<>(path, responses, Method.Effect.IDEMPOTENT_WRITE);
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> once(String path, Parser<R> answers) {
-        return new Method<>(path, answers, Method.Effect.WRITE);
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> nonIdempotentWrite(String path, Parser<R> responses) {
+        return new Method<>(path, responses, Method.Effect.WRITE);
     }
 }

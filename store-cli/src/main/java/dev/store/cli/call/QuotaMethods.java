@@ -10,7 +10,7 @@ public final class QuotaMethods {
     private QuotaMethods() {}
 
     public static Method<SetQuotaRequest, SetQuotaResponse> set() {
-        return new Method<>("/store.v1.Quotas/SetQuota", SetQuotaResponse.parser(), Method.Effect.WRITE_BY_ID);
+        return new Method<>("/store.v1.Quotas/SetQuota", SetQuotaResponse.parser(), Method.Effect.IDEMPOTENT_WRITE);
     }
 
     public static Method<ListQuotasRequest, ListQuotasResponse> list() {

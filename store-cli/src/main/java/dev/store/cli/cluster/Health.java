@@ -2,7 +2,7 @@ package dev.store.cli.cluster;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Method;
 
 /** Calls the standard gRPC health check (grpc.health.v1), which requires no permission. */
@@ -18,7 +18,7 @@ final class Health {
 
     private Health() {}
 
-    static boolean serves(Calls calls) {
+    static boolean serves(BlockingClient calls) {
         return calls.unary(CHECK, Empty.getDefaultInstance()).getValue() == SERVING;
     }
 }

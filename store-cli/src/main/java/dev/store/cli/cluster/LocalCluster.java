@@ -1,6 +1,6 @@
 package dev.store.cli.cluster;
 
-import dev.store.cli.call.Approach;
+import dev.store.cli.call.Credentials;
 import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
 import java.io.IOException;
@@ -94,7 +94,7 @@ final class LocalCluster {
 
     private void awaitLeader(List<LocalNode> started, long timeoutMillis, Progress progress) {
         long begin = System.nanoTime();
-        Approach approach = plan.approach();
+        Credentials approach = plan.approach();
         while (true) {
             List<NodeState> states = new ArrayList<>();
             boolean led = true;
@@ -139,7 +139,7 @@ final class LocalCluster {
 
     /** Returns the state of each node. */
     List<NodeState> states() {
-        Approach approach = plan.approach();
+        Credentials approach = plan.approach();
         return plan.nodes().stream().map(node -> NodeState.of(node, approach)).toList();
     }
 

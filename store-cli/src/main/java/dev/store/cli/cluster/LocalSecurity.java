@@ -8,8 +8,8 @@ import dev.store.api.v1.CreateTokenRequest;
 import dev.store.api.v1.RevokeTokenRequest;
 import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.Approach;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.Credentials;
 import dev.store.cli.certificates.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,8 +76,8 @@ final class LocalSecurity {
     }
 
     /** Returns the credentials with which the {@code store cluster} commands connect. */
-    Approach approach() {
-        return new Approach(TlsFiles.read(authority(), null, null), null, keptToken());
+    Credentials approach() {
+        return new Credentials(TlsFiles.read(authority(), null, null), null, keptToken());
     }
 
     private @Nullable String keptToken() {
@@ -103,11 +103,11 @@ final class LocalSecurity {
             return;
         }
         if (!Files.exists(freshToken())) {
-            try (Calls calls = new Calls(plan.endpoints(), approach(), PATIENCE_MILLIS)) {
+            try (BlockingClient calls = new BlockingClient(plan.endpoints(), approach(), PATIENCE_MILLIS)) {
                 keep(newToken(calls));
             }
         }
-        try (Calls calls = new Calls(plan.endpoints(), approach(), PATIENCE_MILLIS)) {
+        try (BlockingClient calls = new BlockingClient(plan.endpoints(), approach(), PATIENCE_MILLIS)) {
             var unused = calls.unary(
                     AccessMethods.setMode(),
                     SetAccessModeRequest.newBuilder()
@@ -127,7 +127,7 @@ final class LocalSecurity {
         Files.move(part, freshToken(), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static String newToken(Calls calls) {
+    private static String newToken(BlockingClient calls) {
         CreateTokenRequest request = CreateTokenRequest.newBuilder()
                 .setName(ADMINISTRATOR)
                 .addRoles(ADMINISTRATOR)

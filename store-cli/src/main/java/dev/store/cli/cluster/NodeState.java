@@ -4,8 +4,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
-import dev.store.cli.call.Approach;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Methods;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, boolean serves) {
     private static final long ANSWER_MILLIS = 2_000;
 
-    static NodeState of(LocalNode node, Approach approach) {
+    static NodeState of(LocalNode node, Credentials approach) {
         long pid = Tracked.find(node).map(ProcessHandle::pid).orElse(0L);
         return pid == 0 ? new NodeState(node, 0, null, false) : asked(node, pid, approach);
     }
 
-    static NodeState asked(LocalNode node, long pid, Approach approach) {
-        try (Calls calls = new Calls(List.of(node.endpoint()), approach, ANSWER_MILLIS)) {
+    static NodeState asked(LocalNode node, long pid, Credentials approach) {
+        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), approach, ANSWER_MILLIS)) {
             return new NodeState(node, pid, calls.unary(Methods.status(), StatusRequest.getDefaultInstance()), false);
         } catch (StoreException e) {
             boolean guarded = e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAUTHENTICATED;
@@ -34,8 +34,8 @@ record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, bool
         }
     }
 
-    private static boolean serves(LocalNode node, Approach approach) {
-        try (Calls calls = new Calls(List.of(node.endpoint()), approach, ANSWER_MILLIS)) {
+    private static boolean serves(LocalNode node, Credentials approach) {
+        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), approach, ANSWER_MILLIS)) {
             return Health.serves(calls);
         } catch (StoreException e) {
             return false;

@@ -1,6 +1,6 @@
 package dev.store.cli.cluster;
 
-import dev.store.cli.call.Approach;
+import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.LocalFailure;
@@ -70,8 +70,8 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
     }
 
     /** Returns the credentials with which the {@code store cluster} commands connect. */
-    Approach approach() {
-        return secure ? new LocalSecurity(folder).approach() : Approach.PLAIN;
+    Credentials approach() {
+        return secure ? new LocalSecurity(folder).approach() : Credentials.PLAIN;
     }
 
     /** Returns the endpoints in the format of {@code --endpoints}. */

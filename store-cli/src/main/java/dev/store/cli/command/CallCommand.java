@@ -1,7 +1,7 @@
 package dev.store.cli.command;
 
 import dev.store.api.v1.ResponseHeader;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.print.Columns;
 import dev.store.cli.print.Json;
@@ -28,24 +28,24 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
     public final Integer call() {
         cluster.inherit(context.environment());
         return Guard.run(context, cluster.json(), () -> {
-            try (Calls calls = calls()) {
+            try (BlockingClient calls = calls()) {
                 return run(calls);
             }
         });
     }
 
     /** Creates the client for this command. */
-    protected Calls calls() {
+    protected BlockingClient calls() {
         return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis());
     }
 
     /** Creates a client for specific members or with a different timeout. */
-    protected final Calls calls(List<Endpoint> members, long timeoutMillis) {
+    protected final BlockingClient calls(List<Endpoint> members, long timeoutMillis) {
         return cluster.calls(context, members, timeoutMillis);
     }
 
     /** Runs the command and returns its exit code. */
-    protected abstract int run(Calls calls) throws IOException;
+    protected abstract int run(BlockingClient calls) throws IOException;
 
     /** Creates a listing whose JSON output has the rows in the named array. */
     protected final <R> Listing<R> listing(String rows, Columns<R> columns) {

@@ -1,7 +1,7 @@
 package dev.store.cli.command;
 
-import dev.store.cli.call.Approach;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class ConnectionOptions implements FastOptions {
 
     private String timeoutSource = "--timeout";
     private @Nullable Reach reach;
-    private @Nullable Approach approach;
+    private @Nullable Credentials approach;
 
     public boolean json() {
         return output == Format.json;
@@ -115,13 +115,13 @@ public final class ConnectionOptions implements FastOptions {
     }
 
     /** Creates a client for these members, with the configured credentials. */
-    Calls calls(Context context, List<Endpoint> members, long millis) {
-        Approach known = approach;
+    BlockingClient calls(Context context, List<Endpoint> members, long millis) {
+        Credentials known = approach;
         if (known == null) {
             known = reach(context.environment()).approach(context);
             approach = known;
         }
-        return new Calls(members, known, millis);
+        return new BlockingClient(members, known, millis);
     }
 
     @Override

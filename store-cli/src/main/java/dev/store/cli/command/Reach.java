@@ -2,7 +2,7 @@ package dev.store.cli.command;
 
 import dev.store.api.text.TokenText;
 import dev.store.api.tls.TlsFiles;
-import dev.store.cli.call.Approach;
+import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
@@ -122,16 +122,16 @@ public final class Reach {
     }
 
     /** Loads the TLS files and the token for the minimal client that short commands use. */
-    Approach approach(Context around) {
+    Credentials approach(Context around) {
         if (security.isEmpty()) {
-            return Approach.PLAIN;
+            return Credentials.PLAIN;
         }
         String token = security.getOrDefault(TOKEN, "");
         TlsFiles tls = security.size() == (token.isEmpty() ? 0 : 1) ? null : tls();
         if (tls != null) {
             tls.certificate().ifPresent(own -> LastDays.warn(own, security.get("STORE_CERT"), file, around));
         }
-        return new Approach(tls, security.get("STORE_SERVER_NAME"), token.isEmpty() ? null : proof(token));
+        return new Credentials(tls, security.get("STORE_SERVER_NAME"), token.isEmpty() ? null : proof(token));
     }
 
     private TlsFiles tls() {

@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeletion;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -43,7 +43,7 @@ final class ConfigDelete extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (expect != null && entries.size() > 1) {
             throw new IllegalArgumentException("--expect with " + entries.size() + " entries (expected: one)");
         }

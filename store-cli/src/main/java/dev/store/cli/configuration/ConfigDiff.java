@@ -2,7 +2,7 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigDiffResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -52,7 +52,7 @@ final class ConfigDiff extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigDiffResponse response = calls.unary(
                 ConfigMethods.diff(),
                 ConfigDiffRequest.newBuilder()

@@ -4,7 +4,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -45,7 +45,7 @@ final class ConfigExport extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigFolder target = new ConfigFolder(Path.of(folder));
         target.prepare(overwrite);
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
@@ -79,7 +79,7 @@ final class ConfigExport extends CallCommand {
     }
 
     /** Fetches the content if it is missing. Members of an earlier version list entries without it. */
-    private ConfigEntry whole(Calls calls, ConfigEntry entry) throws IOException {
+    private ConfigEntry whole(BlockingClient calls, ConfigEntry entry) throws IOException {
         return entry.getContent().size() == entry.getSizeBytes()
                 ? entry
                 : calls.unary(

@@ -2,7 +2,7 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -51,7 +51,7 @@ final class ConfigGet extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigGetRequest.Builder request = ConfigGetRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())

@@ -1,6 +1,6 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -18,7 +18,7 @@ final class ConfigGrayAbort extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         return print(entry, calls.unary(ConfigMethods.abortGray(), end(entry)), "aborted");
     }
 }

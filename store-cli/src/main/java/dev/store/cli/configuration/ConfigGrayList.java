@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigGray;
 import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigListGraysRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -43,7 +43,7 @@ final class ConfigGrayList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<ConfigGray> grays = listing("grays", COLUMNS);
         grays.add(calls.unary(
                         ConfigMethods.listGrays(),

@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrayResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -42,7 +42,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         long millis = wait == null ? 0 : Durations.parseMillis("--wait", wait);
         long deadline = System.nanoTime() + millis * 1_000_000;
         Receipts receipts = new Receipts(calls, namespace(), entry);

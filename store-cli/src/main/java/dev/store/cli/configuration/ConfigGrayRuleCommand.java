@@ -1,7 +1,7 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigGrayResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class ConfigGrayRuleCommand extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigGrayResponse response = calls.unary(
                 ConfigMethods.startGray(),
                 begin(rule).setKey(ConfigText.key(entry)).build());

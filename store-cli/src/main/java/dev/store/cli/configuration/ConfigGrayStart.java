@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigStartGrayRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class ConfigGrayStart extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigStartGrayRequest.Builder request = begin(rule);
         ConfigDraft draft = options.draft(context, target.entry, target.content);
         ConfigGrayResponse response =

@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -45,7 +45,7 @@ public final class ConfigHistory extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigHistoryResponse response = calls.unary(
                 ConfigMethods.history(),
                 ConfigHistoryRequest.newBuilder()

@@ -6,7 +6,7 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -63,7 +63,7 @@ final class ConfigImport extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigFolder source = new ConfigFolder(Path.of(folder));
         List<List<ConfigDraft>> releases = batches(source.read());
         tell("skipped", source.leftOut(), "GROUP/NAME files");
@@ -109,7 +109,7 @@ final class ConfigImport extends CallCommand {
     }
 
     /** Publishes the releases and reports each one immediately, because the next one may fail. */
-    private void publish(Calls calls, List<List<ConfigDraft>> releases) throws IOException {
+    private void publish(BlockingClient calls, List<List<ConfigDraft>> releases) throws IOException {
         List<ConfigOutcome> done = new ArrayList<>();
         long revision = 0;
         for (int i = 0; i < releases.size(); i++) {
@@ -139,7 +139,7 @@ final class ConfigImport extends CallCommand {
         }
     }
 
-    private ConfigPublishResponse publish(Calls calls, List<ConfigDraft> drafts, boolean dry) throws IOException {
+    private ConfigPublishResponse publish(BlockingClient calls, List<ConfigDraft> drafts, boolean dry) throws IOException {
         return calls.unary(
                 ConfigMethods.publish(),
                 ConfigPublishRequest.newBuilder()

@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -66,7 +66,7 @@ final class ConfigList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())

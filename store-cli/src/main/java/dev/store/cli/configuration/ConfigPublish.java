@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -63,7 +63,7 @@ final class ConfigPublish extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

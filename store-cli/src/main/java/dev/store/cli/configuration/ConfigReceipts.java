@@ -2,7 +2,7 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -42,7 +42,7 @@ final class ConfigReceipts extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Receipts receipts = new Receipts(calls, namespace(), entry);
         ConfigReceiptsResponse response = receipts.now();
         Listing<ConfigReceipt> listing = listing("receipts", COLUMNS);

@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigSetRetentionResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -54,7 +54,7 @@ final class ConfigRetentionCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (none == (versions != 0 || age != null)) {
             throw new IllegalArgumentException("retention (expected: --versions or --age, or else --default)");
         }

@@ -2,7 +2,7 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -46,7 +46,7 @@ final class ConfigRollback extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

@@ -1,7 +1,7 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -21,7 +21,7 @@ final class ConfigSchemaDelete extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         var response = calls.unary(
                 ConfigMethods.deleteSchema(),
                 ConfigDeleteSchemaRequest.newBuilder()

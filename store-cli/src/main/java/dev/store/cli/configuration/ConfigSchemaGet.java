@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSchema;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -24,7 +24,7 @@ final class ConfigSchemaGet extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         for (ConfigSchema schema : calls.unary(
                         ConfigMethods.listSchemas(),
                         ConfigListSchemasRequest.newBuilder()

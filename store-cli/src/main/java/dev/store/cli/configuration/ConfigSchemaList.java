@@ -2,7 +2,7 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSchema;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -40,7 +40,7 @@ final class ConfigSchemaList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<ConfigSchema> schemas = listing("schemas", COLUMNS);
         schemas.add(calls.unary(
                         ConfigMethods.listSchemas(),

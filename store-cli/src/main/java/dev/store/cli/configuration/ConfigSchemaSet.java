@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigSetSchemaResponse;
 import dev.store.api.v1.ConfigViolation;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -57,7 +57,7 @@ final class ConfigSchemaSet extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigSetSchemaResponse response = calls.unary(
                 ConfigMethods.setSchema(),
                 ConfigSetSchemaRequest.newBuilder()

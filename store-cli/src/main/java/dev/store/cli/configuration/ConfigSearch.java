@@ -3,7 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigMatch;
 import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigSearchResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -64,7 +64,7 @@ final class ConfigSearch extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigSearchRequest.Builder request = ConfigSearchRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())

@@ -5,7 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +17,11 @@ final class Receipts {
     /** After this time, the subscribers of a failed member have reconnected to another member. */
     private static final long SILENCE_MILLIS = 10_000;
 
-    private final Calls calls;
+    private final BlockingClient calls;
     private final String namespace;
     private final String entry;
 
-    Receipts(Calls calls, String namespace, String entry) {
+    Receipts(BlockingClient calls, String namespace, String entry) {
         this.calls = calls;
         this.namespace = namespace;
         this.entry = entry;

@@ -2,7 +2,7 @@ package dev.store.cli.keys;
 
 import dev.store.api.v1.CompactRequest;
 import dev.store.api.v1.CompactResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -38,7 +38,7 @@ public final class CompactCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         CompactRequest request = CompactRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

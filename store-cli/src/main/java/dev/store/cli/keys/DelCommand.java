@@ -9,7 +9,7 @@ import dev.store.api.v1.DeleteResponse;
 import dev.store.api.v1.DeleteResult;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -66,7 +66,7 @@ public final class DelCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -104,7 +104,7 @@ public final class DelCommand extends CallCommand {
         return ExitCode.OK;
     }
 
-    private DeleteResponse delete(Calls calls, DeleteRequest request) {
+    private DeleteResponse delete(BlockingClient calls, DeleteRequest request) {
         boolean many = !request.getDelete().getKeys().hasKey();
         if (many && !previous && DeletionInParts.count(calls, request) > DeletionInParts.MOST_AT_ONCE) {
             return inParts(calls, request);
@@ -119,7 +119,7 @@ public final class DelCommand extends CallCommand {
         }
     }
 
-    private DeleteResponse inParts(Calls calls, DeleteRequest request) {
+    private DeleteResponse inParts(BlockingClient calls, DeleteRequest request) {
         context.err().println("store: too many keys to delete at one revision; deleting them in batches");
         return new DeletionInParts(calls, request, this::tell).run();
     }

@@ -12,7 +12,7 @@ import dev.store.api.v1.KeySpan;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.OperationIds;
 import java.util.function.LongConsumer;
@@ -24,7 +24,7 @@ final class DeletionInParts {
     /** Members accept larger deletes, but those can block all other writes for seconds. */
     static final int MOST_AT_ONCE = 100_000;
 
-    private final Calls calls;
+    private final BlockingClient calls;
     private final DeleteRequest whole;
     private final LongConsumer progress;
 
@@ -34,14 +34,14 @@ final class DeletionInParts {
      * @param whole the request that is too large for one write
      * @param progress receives the number of keys deleted so far
      */
-    DeletionInParts(Calls calls, DeleteRequest whole, LongConsumer progress) {
+    DeletionInParts(BlockingClient calls, DeleteRequest whole, LongConsumer progress) {
         this.calls = calls;
         this.whole = whole;
         this.progress = progress;
     }
 
     /** Returns how many keys the request would delete, or 0 if the member does not support counting. */
-    static long count(Calls calls, DeleteRequest deletion) {
+    static long count(BlockingClient calls, DeleteRequest deletion) {
         try {
             RangeRequest request = RangeRequest.newBuilder()
                     .setNamespace(deletion.getNamespace())

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
 import dev.store.api.v1.KeyValue;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -56,7 +56,7 @@ public final class GetCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (keys.many() || range.needsRange()) {
             RangePrinter printer = new RangePrinter(context, json(), range, printValueOnly);
             return new RangeRead(calls, namespace(), read.options(), range).print(keys.selector(), printer);

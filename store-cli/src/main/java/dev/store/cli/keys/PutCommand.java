@@ -5,7 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -93,7 +93,7 @@ public final class PutCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         PutRequest request = PutRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

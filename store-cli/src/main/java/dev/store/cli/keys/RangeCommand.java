@@ -1,6 +1,6 @@
 package dev.store.cli.keys;
 
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ReadFlags;
@@ -49,7 +49,7 @@ public final class RangeCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (!keys.many()) {
             keys.fromKey = true;
         }

@@ -6,19 +6,19 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.ExitCode;
 import java.io.IOException;
 
 /** Reads keys page by page, all at the revision of the first page. */
 final class RangeRead {
-    private final Calls calls;
+    private final BlockingClient calls;
     private final String namespace;
     private final ReadOptions read;
     private final RangeFlags flags;
 
-    RangeRead(Calls calls, String namespace, ReadOptions read, RangeFlags flags) {
+    RangeRead(BlockingClient calls, String namespace, ReadOptions read, RangeFlags flags) {
         this.calls = calls;
         this.namespace = namespace;
         this.read = read;

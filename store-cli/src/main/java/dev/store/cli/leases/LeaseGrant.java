@@ -2,7 +2,7 @@ package dev.store.cli.leases;
 
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseGrantResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -39,7 +39,7 @@ final class LeaseGrant extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

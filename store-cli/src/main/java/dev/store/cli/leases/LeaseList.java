@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.LeaseInfo;
 import dev.store.api.v1.LeaseListRequest;
 import dev.store.api.v1.LeaseListResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -32,7 +32,7 @@ final class LeaseList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<LeaseInfo> leases = listing("leases", COLUMNS);
         long after = 0;
         boolean more = true;

@@ -2,7 +2,7 @@ package dev.store.cli.leases;
 
 import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.LeaseRevokeResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -25,7 +25,7 @@ final class LeaseRevoke extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

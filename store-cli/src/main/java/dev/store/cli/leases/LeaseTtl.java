@@ -3,7 +3,7 @@ package dev.store.cli.leases;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.LeaseTimeToLiveResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -29,7 +29,7 @@ final class LeaseTtl extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setNamespace(namespace())
                 .setLeaseId(id)

@@ -3,7 +3,7 @@ package dev.store.cli.locks;
 import dev.store.api.v1.ListLocksRequest;
 import dev.store.api.v1.ListLocksResponse;
 import dev.store.api.v1.LockSummary;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -37,7 +37,7 @@ final class LockList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<LockSummary> locks = listing("locks", COLUMNS);
         ListLocksRequest.Builder request = ListLocksRequest.newBuilder()
                 .setNamespace(namespace())

@@ -5,7 +5,7 @@ import dev.store.api.v1.DescribeLockResponse;
 import dev.store.api.v1.LockHolder;
 import dev.store.api.v1.LockMode;
 import dev.store.api.v1.LockWaiter;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -51,7 +51,7 @@ final class LockShow extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         DescribeLockResponse response = calls.unary(
                 Methods.describeLock(),
                 DescribeLockRequest.newBuilder()

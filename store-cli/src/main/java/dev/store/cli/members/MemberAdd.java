@@ -2,7 +2,7 @@ package dev.store.cli.members;
 
 import dev.store.api.v1.AddLearnerRequest;
 import dev.store.api.v1.MemberChangeResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
@@ -46,7 +46,7 @@ final class MemberAdd extends MemberChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         MemberChangeResponse response = calls.unary(
                 Methods.addLearner(),
                 AddLearnerRequest.newBuilder()

@@ -1,6 +1,6 @@
 package dev.store.cli.members;
 
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 
@@ -16,7 +16,7 @@ abstract class MemberChange extends CallCommand {
     }
 
     @Override
-    protected Calls calls() {
+    protected BlockingClient calls() {
         return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(USUAL_TIMEOUT_MILLIS));
     }
 }

@@ -2,7 +2,7 @@ package dev.store.cli.members;
 
 import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.MembersResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -17,7 +17,7 @@ final class MemberList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         MembersResponse response = calls.unary(Methods.members(), MembersRequest.getDefaultInstance());
         return MemberTable.print(context, json(), response.getMembersList());
     }

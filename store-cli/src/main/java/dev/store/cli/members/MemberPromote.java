@@ -2,7 +2,7 @@ package dev.store.cli.members;
 
 import dev.store.api.v1.MemberChangeResponse;
 import dev.store.api.v1.PromoteRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -20,7 +20,7 @@ final class MemberPromote extends MemberChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         MemberChangeResponse response = calls.unary(
                 Methods.promote(), PromoteRequest.newBuilder().setName(name).build());
         return MemberTable.print(context, json(), response.getMembersList());

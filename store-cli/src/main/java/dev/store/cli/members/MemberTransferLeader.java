@@ -2,7 +2,7 @@ package dev.store.cli.members;
 
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.api.v1.TransferLeadershipResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ExitCode;
@@ -28,7 +28,7 @@ final class MemberTransferLeader extends MemberChange {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         TransferLeadershipResponse response = calls.unary(
                 Methods.transferLeadership(),
                 TransferLeadershipRequest.newBuilder()

@@ -6,7 +6,7 @@ import dev.store.api.v1.Member;
 import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
@@ -107,7 +107,7 @@ public final class StatusCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         List<Report> reports = new ArrayList<>();
         List<Endpoint> endpoints = endpoints(calls);
         for (Endpoint endpoint : endpoints) {
@@ -123,7 +123,7 @@ public final class StatusCommand extends CallCommand {
         return led ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
-    private List<Endpoint> endpoints(Calls calls) {
+    private List<Endpoint> endpoints(BlockingClient calls) {
         if (!wholeCluster) {
             return cluster.endpoints(context.environment());
         }
@@ -136,7 +136,7 @@ public final class StatusCommand extends CallCommand {
     }
 
     private Report ask(Endpoint endpoint, long timeoutMillis) {
-        try (Calls one = calls(List.of(endpoint), timeoutMillis)) {
+        try (BlockingClient one = calls(List.of(endpoint), timeoutMillis)) {
             return new Report(endpoint, one.unary(Methods.status(), StatusRequest.getDefaultInstance()), null);
         } catch (StoreException e) {
             return new Report(endpoint, null, e);

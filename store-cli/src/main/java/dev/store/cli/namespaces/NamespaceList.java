@@ -3,7 +3,7 @@ package dev.store.cli.namespaces;
 import dev.store.api.v1.ListQuotasRequest;
 import dev.store.api.v1.NamespaceUse;
 import dev.store.api.v1.Quota;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.QuotaMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -51,7 +51,7 @@ final class NamespaceList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<NamespaceUse> namespaces = listing("namespaces", COLUMNS);
         namespaces.add(calls.unary(
                         QuotaMethods.list(),

@@ -5,7 +5,7 @@ import dev.store.api.v1.NamespaceUse;
 import dev.store.api.v1.Quota;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.SetQuotaResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.QuotaMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -92,7 +92,7 @@ final class NamespaceQuota extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Quota before = present(calls);
         Quota.Builder quota = before.toBuilder();
         change(keys, quota::setKeys);
@@ -120,7 +120,7 @@ final class NamespaceQuota extends CallCommand {
         return ExitCode.OK;
     }
 
-    private Quota present(Calls calls) throws IOException {
+    private Quota present(BlockingClient calls) throws IOException {
         return calls
                 .unary(
                         QuotaMethods.list(),

@@ -7,7 +7,7 @@ import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateCheckResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -64,7 +64,7 @@ final class ServiceCheck extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         String reported = status;
         if (check.isEmpty() != (reported == null)) {
             throw new IllegalArgumentException(
@@ -73,7 +73,7 @@ final class ServiceCheck extends CallCommand {
         return reported == null ? show(calls) : report(calls, reported);
     }
 
-    private int report(Calls calls, String reported) throws IOException {
+    private int report(BlockingClient calls, String reported) throws IOException {
         UpdateCheckResponse response = calls.unary(
                 Methods.updateCheck(),
                 UpdateCheckRequest.newBuilder()
@@ -98,7 +98,7 @@ final class ServiceCheck extends CallCommand {
         return ExitCode.OK;
     }
 
-    private int show(Calls calls) throws IOException {
+    private int show(BlockingClient calls) throws IOException {
         ResolveResponse response = calls.unary(
                 Methods.resolve(),
                 ResolveRequest.newBuilder()

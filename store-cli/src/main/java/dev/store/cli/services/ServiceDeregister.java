@@ -2,7 +2,7 @@ package dev.store.cli.services;
 
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DeregisterResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -24,7 +24,7 @@ final class ServiceDeregister extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         DeregisterResponse response = calls.unary(
                 Methods.deregister(),
                 DeregisterRequest.newBuilder()

@@ -2,7 +2,7 @@ package dev.store.cli.services;
 
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.api.v1.UpdateInstanceResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -36,7 +36,7 @@ final class ServiceDrain extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         UpdateInstanceResponse response = calls.unary(
                 Methods.updateInstance(),
                 UpdateInstanceRequest.newBuilder()

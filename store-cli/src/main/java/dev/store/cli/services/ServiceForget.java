@@ -2,7 +2,7 @@ package dev.store.cli.services;
 
 import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.ForgetServiceResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -26,7 +26,7 @@ final class ServiceForget extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ForgetServiceResponse response = calls.unary(
                 Methods.forgetService(),
                 ForgetServiceRequest.newBuilder()

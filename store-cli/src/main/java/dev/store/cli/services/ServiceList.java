@@ -3,7 +3,7 @@ package dev.store.cli.services;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
 import dev.store.api.v1.ServiceSummary;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -44,7 +44,7 @@ final class ServiceList extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Listing<ServiceSummary> services = listing("services", COLUMNS);
         ListServicesRequest.Builder request =
                 ListServicesRequest.newBuilder().setNamespace(namespace()).setPrefix(prefix);

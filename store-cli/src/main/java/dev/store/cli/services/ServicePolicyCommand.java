@@ -8,7 +8,7 @@ import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -139,7 +139,7 @@ final class ServicePolicyCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         List<Consumer<ServicePolicy.Builder>> changes = changes();
         if (clear && !changes.isEmpty()) {
             throw new IllegalArgumentException("--clear: combined with other settings (expected: --clear alone)");
@@ -212,7 +212,7 @@ final class ServicePolicyCommand extends CallCommand {
                         .replace('_', '-');
     }
 
-    private ResolveResponse current(Calls calls) throws IOException {
+    private ResolveResponse current(BlockingClient calls) throws IOException {
         return calls.unary(
                 Methods.resolve(),
                 ResolveRequest.newBuilder()
@@ -224,7 +224,7 @@ final class ServicePolicyCommand extends CallCommand {
                         .build());
     }
 
-    private int set(Calls calls, @Nullable ServicePolicy policy) throws IOException {
+    private int set(BlockingClient calls, @Nullable ServicePolicy policy) throws IOException {
         SetPolicyRequest.Builder request = SetPolicyRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -236,7 +236,7 @@ final class ServicePolicyCommand extends CallCommand {
         return printChange(policy == null ? "cleared" : "set", response.getHeader());
     }
 
-    private int show(Calls calls) throws IOException {
+    private int show(BlockingClient calls) throws IOException {
         ResolveResponse response = current(calls);
         if (!response.getKnown()) {
             context.err().println("store: no such service: " + service);

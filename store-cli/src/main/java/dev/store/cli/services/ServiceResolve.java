@@ -3,7 +3,7 @@ package dev.store.cli.services;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -110,7 +110,7 @@ final class ServiceResolve extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ResolveRequest.Builder request = ResolveRequest.newBuilder()
                 .setNamespace(namespace())
                 .setService(service)

@@ -3,7 +3,7 @@ package dev.store.cli.snapshots;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -58,7 +58,7 @@ final class SnapshotSave extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException("FILE: " + file + " is a directory (expected: a file)");
         }
@@ -106,7 +106,7 @@ final class SnapshotSave extends CallCommand {
         };
     }
 
-    private void save(Calls calls, SnapshotDownload download, boolean onlyCurrent) throws IOException {
+    private void save(BlockingClient calls, SnapshotDownload download, boolean onlyCurrent) throws IOException {
         calls.stream(
                 Methods.snapshot(),
                 SnapshotRequest.newBuilder()
@@ -129,7 +129,7 @@ final class SnapshotSave extends CallCommand {
         }
     }
 
-    private String summary(Calls calls, SnapshotDownload download) {
+    private String summary(BlockingClient calls, SnapshotDownload download) {
         if (json()) {
             return new Json()
                     .object()

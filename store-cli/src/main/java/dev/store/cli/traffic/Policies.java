@@ -5,7 +5,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigOutcome;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Method;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.configuration.ConfigText;
@@ -25,7 +25,7 @@ final class Policies {
     }
 
     /** Makes a configuration call, and rewords a not-found error in terms of the service instead of the entry. */
-    static <Q extends MessageLite, R extends MessageLite> R ask(Calls calls, Method<Q, R> method, Q request) {
+    static <Q extends MessageLite, R extends MessageLite> R ask(BlockingClient calls, Method<Q, R> method, Q request) {
         try {
             return calls.unary(method, request);
         } catch (StoreException e) {

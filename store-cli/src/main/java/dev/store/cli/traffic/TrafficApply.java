@@ -8,7 +8,7 @@ import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficExplainRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.CallCommand;
@@ -69,7 +69,7 @@ final class TrafficApply extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (file.isEmpty()) {
             boolean isFile = service != null && service.contains(".");
             throw new IllegalArgumentException("no file (expected: -f " + (isFile ? service : "FILE") + ")");
@@ -105,7 +105,7 @@ final class TrafficApply extends CallCommand {
     /**
      * Returns the server's notes on a valid policy, for example about a destination service that does not exist yet.
      */
-    private List<String> notes(Calls calls, PolicyFile.Policy policy) {
+    private List<String> notes(BlockingClient calls, PolicyFile.Policy policy) {
         try {
             return calls.unary(
                             TrafficMethods.explain(),

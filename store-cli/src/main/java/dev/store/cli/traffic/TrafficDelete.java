@@ -3,7 +3,7 @@ package dev.store.cli.traffic;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeletion;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -34,7 +34,7 @@ final class TrafficDelete extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigDeleteRequest.Builder request = ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

@@ -2,7 +2,7 @@ package dev.store.cli.traffic;
 
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigDiffResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -46,7 +46,7 @@ final class TrafficDiff extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigDiffResponse response = Policies.ask(
                 calls,
                 ConfigMethods.diff(),

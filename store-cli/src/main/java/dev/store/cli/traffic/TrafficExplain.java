@@ -5,7 +5,7 @@ import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficStep;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -98,7 +98,7 @@ final class TrafficExplain extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (path.isEmpty()) {
             throw new IllegalArgumentException("PATH: missing (expected: a path such as /pay)");
         }

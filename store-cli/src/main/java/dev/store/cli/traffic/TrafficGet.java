@@ -3,7 +3,7 @@ package dev.store.cli.traffic;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -34,7 +34,7 @@ final class TrafficGet extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigGetResponse response = Policies.ask(
                 calls,
                 ConfigMethods.get(),

@@ -5,7 +5,7 @@ import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -48,7 +48,7 @@ final class TrafficRollback extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())

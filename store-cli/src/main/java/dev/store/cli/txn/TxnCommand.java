@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -86,7 +86,7 @@ public final class TxnCommand extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         if (source != null && !source.equals("-")) {
             throw new IllegalArgumentException("\"" + source + "\" (expected: - for standard input, or --file FILE)");
         }

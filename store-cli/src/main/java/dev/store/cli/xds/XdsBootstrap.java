@@ -2,7 +2,7 @@ package dev.store.cli.xds;
 
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -143,7 +143,7 @@ final class XdsBootstrap extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         Map<String, String> security = cluster.reach(context.environment()).variables();
         XdsBootstrapRequest request = XdsBootstrapRequest.newBuilder()
                 .setType(client.type)

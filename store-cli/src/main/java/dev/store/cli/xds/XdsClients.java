@@ -4,7 +4,7 @@ import dev.store.api.v1.ListXdsClientsRequest;
 import dev.store.api.v1.ListXdsClientsResponse;
 import dev.store.api.v1.XdsClient;
 import dev.store.api.v1.XdsClientKind;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -51,7 +51,7 @@ final class XdsClients extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         ListXdsClientsResponse response = calls.unary(
                 XdsMethods.clients(),
                 ListXdsClientsRequest.newBuilder().setRefused(refused).build());

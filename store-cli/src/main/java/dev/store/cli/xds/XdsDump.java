@@ -3,7 +3,7 @@ package dev.store.cli.xds;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsDumpResponse;
 import dev.store.api.v1.XdsResource;
-import dev.store.cli.call.Calls;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -35,7 +35,7 @@ final class XdsDump extends CallCommand {
     }
 
     @Override
-    protected int run(Calls calls) throws IOException {
+    protected int run(BlockingClient calls) throws IOException {
         XdsDumpRequest request =
                 XdsDumpRequest.newBuilder().setNode(node).setKind(kind).build();
         boolean any = false;

@@ -22,7 +22,7 @@ class EndpointTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a:", "a:x", "a:0", "a:65536", "::1", "[::1", "[::1]7", "a/b:1", ":7400", "https://a:1"})
-    void refusesWhatIsNoEndpointAndNamesIt(String text) {
+    void rejectsAndQuotesAnInvalidEndpoint(String text) {
         assertThatThrownBy(() -> Endpoint.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + text + "\"");

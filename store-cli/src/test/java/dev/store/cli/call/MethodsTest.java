@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the hand-written method descriptors in {@link Methods} match the generated ones. */
 class MethodsTest {
     @Test
-    void everyMethodIsOneOfTheProtocol() throws Exception {
+    void everyMethodMatchesItsGeneratedDescriptor() throws Exception {
         Map<String, MethodDescriptor<?, ?>> protocol = new HashMap<>();
         for (var service : List.of(
                 KVGrpc.getServiceDescriptor(),
@@ -38,10 +38,10 @@ class MethodsTest {
             MethodDescriptor<?, ?> descriptor = protocol.get(method.path());
 
             assertThat(descriptor).as(method.path()).isNotNull();
-            Object answer = method.answers().parseFrom(new byte[0]);
+            Object response = method.responseParser().parseFrom(new byte[0]);
             assertThat(((MethodDescriptor.PrototypeMarshaller<?>) descriptor.getResponseMarshaller()).getMessageClass())
                     .as("response type of " + method.path())
-                    .isEqualTo(answer.getClass());
+                    .isEqualTo(response.getClass());
             paths.add(method.path());
         }
         assertThat(paths).hasSize(27).doesNotHaveDuplicates();

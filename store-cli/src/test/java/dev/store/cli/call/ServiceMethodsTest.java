@@ -33,7 +33,7 @@ class ServiceMethodsTest {
 
     @ParameterizedTest
     @MethodSource("services")
-    void everyUnaryMethodOfTheServiceIsThereWithItsAnswer(Class<?> methods, ServiceDescriptor service)
+    void everyUnaryMethodIsDeclaredWithItsResponseType(Class<?> methods, ServiceDescriptor service)
             throws Exception {
         Map<String, MethodDescriptor<?, ?>> protocol = service.getMethods().stream()
                 .filter(method -> method.getType() == MethodDescriptor.MethodType.UNARY)
@@ -47,10 +47,10 @@ class ServiceMethodsTest {
             MethodDescriptor<?, ?> descriptor = protocol.get(method.path());
 
             assertThat(descriptor).as(method.path()).isNotNull();
-            Object answer = method.answers().parseFrom(new byte[0]);
+            Object response = method.responseParser().parseFrom(new byte[0]);
             assertThat(((MethodDescriptor.PrototypeMarshaller<?>) descriptor.getResponseMarshaller()).getMessageClass())
                     .as("response type of " + method.path())
-                    .isEqualTo(answer.getClass());
+                    .isEqualTo(response.getClass());
             paths.add(method.path());
         }
         assertThat(paths).containsExactlyInAnyOrderElementsOf(protocol.keySet());

@@ -10,7 +10,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.cli.ScriptedMember;
 import dev.store.cli.ScriptedMember.Stub;
-import dev.store.cli.call.Approach;
+import dev.store.cli.call.Credentials;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class NodeStateTest {
         try (ScriptedMember member =
                 ScriptedMember.start(GUARDED, unary(HEALTH, request -> Int32Value.of(health)))) {
             int port = Integer.parseInt(member.endpoint().replaceAll(".*:", ""));
-            return NodeState.asked(new LocalNode(1, folder, port), 1, Approach.PLAIN)
+            return NodeState.asked(new LocalNode(1, folder, port), 1, Credentials.PLAIN)
                     .led();
         }
     }

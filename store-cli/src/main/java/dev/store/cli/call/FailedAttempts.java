@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Records the failed attempts of one call, and decides whether to retry and which error to report. */
-final class Troubles {
+final class FailedAttempts {
     private static final long RESERVE_MILLIS = 1_000;
 
     private final Method.Effect effect;
@@ -16,38 +16,38 @@ final class Troubles {
     /** Members that forward to the same leader report the same reason, which is shown once. */
     private final Set<String> reasons = new LinkedHashSet<>();
 
-    private int noted;
+    private int recorded;
     private int unreachable;
     private @Nullable StoreException last;
     /** The last error from a reachable member, which is more useful than the fact that other members are down. */
-    private @Nullable StoreException telling;
+    private @Nullable StoreException lastFromReachableMember;
 
     private @Nullable StoreException unknown;
 
-    Troubles(Method.Effect effect, int members, long timeoutMillis) {
+    FailedAttempts(Method.Effect effect, int members, long timeoutMillis) {
         this.effect = effect;
         this.members = members;
         this.timeoutMillis = timeoutMillis;
     }
 
     /** Records a failure, and returns whether the call may be retried. */
-    boolean mayGoOn(StoreException e) {
+    boolean recordAndMayRetry(StoreException e) {
         last = e;
-        boolean leavesDoubt = effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN;
-        if (leavesDoubt) {
+        boolean mayHaveApplied = effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN;
+        if (mayHaveApplied) {
             unknown = e;
         }
         if (e.code() == ErrorCode.UNREACHABLE) {
             unreachable++;
-        } else if (telling == null || e.code() != ErrorCode.DEADLINE_EXCEEDED) {
+        } else if (lastFromReachableMember == null || e.code() != ErrorCode.DEADLINE_EXCEEDED) {
             // The last attempt may have only milliseconds left. Its timeout must not hide an earlier error response.
-            telling = e;
+            lastFromReachableMember = e;
         }
-        if (noted < members || (leavesDoubt && effect == Method.Effect.WRITE)) {
+        if (recorded < members || (mayHaveApplied && effect == Method.Effect.WRITE)) {
             reasons.add(String.valueOf(e.getMessage()));
-            noted++;
+            recorded++;
         }
-        return e.code().retryable() && !(leavesDoubt && effect == Method.Effect.WRITE);
+        return e.code().retryable() && !(mayHaveApplied && effect == Method.Effect.WRITE);
     }
 
     /**
@@ -55,43 +55,43 @@ final class Troubles {
      * deadline: the attempt would time out, and turn a definite refusal into an unknown outcome.
      */
     boolean hasTimeFor(long leftMillis, long slowestAttemptMillis) {
-        if (effect != Method.Effect.WRITE || telling == null) {
+        if (effect != Method.Effect.WRITE || lastFromReachableMember == null) {
             return leftMillis > 0;
         }
         return leftMillis > Math.max(Math.min(RESERVE_MILLIS, timeoutMillis / 2), 2 * slowestAttemptMillis);
     }
 
-    private String words() {
+    private String joinedReasons() {
         return String.join("; ", reasons);
     }
 
     /** Returns whether all attempts found their member unreachable, in which case waiting would not help. */
-    boolean nobodyThere(int attempts) {
+    boolean allUnreachable(int attempts) {
         return unreachable == attempts;
     }
 
     /** Returns the error to report for a failure that is not retried. */
-    StoreException finalWord(StoreException e) {
+    StoreException terminalError(StoreException e) {
         // A response about the operation itself is definite, even if it is the stored result of an earlier attempt.
-        return effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN ? doubt() : e;
+        return effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN ? outcomeUnknown() : e;
     }
 
     /** Returns the error to report after the last attempt. */
     StoreException summary() {
         if (unknown != null) {
-            return doubt();
+            return outcomeUnknown();
         }
-        StoreException e = telling != null ? telling : last;
+        StoreException e = lastFromReachableMember != null ? lastFromReachableMember : last;
         if (e == null) {
             return new StoreException(ErrorCode.DEADLINE_EXCEEDED, "no response within " + timeoutMillis + " ms");
         }
         if (e.code() == ErrorCode.UNREACHABLE) {
-            return new StoreException(ErrorCode.UNREACHABLE, "no member can be reached: " + words(), e.details(), null);
+            return new StoreException(ErrorCode.UNREACHABLE, "no member can be reached: " + joinedReasons(), e.details(), null);
         }
-        return new StoreException(e.code(), words(), e.details(), null);
+        return new StoreException(e.code(), joinedReasons(), e.details(), null);
     }
 
-    private StoreException doubt() {
-        return new StoreException(ErrorCode.OUTCOME_UNKNOWN, words());
+    private StoreException outcomeUnknown() {
+        return new StoreException(ErrorCode.OUTCOME_UNKNOWN, joinedReasons());
     }
 }

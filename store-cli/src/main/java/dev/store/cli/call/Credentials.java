@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param serverName the name to expect in the members' certificates; null for the endpoint's host
  * @param token the bearer token; null if there is none
  */
-public record Approach(
+public record Credentials(
         @Nullable TlsFiles tls,
         @Nullable String serverName,
         @Nullable String token) {
     /** Plaintext and anonymous. */
-    public static final Approach PLAIN = new Approach(null, null, null);
+    public static final Credentials PLAIN = new Credentials(null, null, null);
 
     /** Returns the name to expect in this member's certificate. */
-    String nameOf(Endpoint endpoint) {
+    String serverNameOf(Endpoint endpoint) {
         return serverName == null ? endpoint.host() : serverName;
     }
 

@@ -7,17 +7,17 @@ import dev.store.api.error.StoreException;
 import org.junit.jupiter.api.Test;
 
 /** Tests which error is reported after several failed attempts. */
-class TroublesTest {
+class FailedAttemptsTest {
     private static ErrorCode reportedAfter(Method.Effect effect, ErrorCode... failures) {
-        Troubles troubles = new Troubles(effect, 3, 2_000);
+        FailedAttempts attempts = new FailedAttempts(effect, 3, 2_000);
         for (ErrorCode failure : failures) {
-            troubles.mayGoOn(new StoreException(failure, failure.name()));
+            attempts.recordAndMayRetry(new StoreException(failure, failure.name()));
         }
-        return troubles.summary().code();
+        return attempts.summary().code();
     }
 
     @Test
-    void aTimeoutDoesNotHideTheAnswerToARead() {
+    void aTimeoutDoesNotHideTheErrorResponseToARead() {
         assertThat(reportedAfter(Method.Effect.READ, ErrorCode.NO_LEADER, ErrorCode.DEADLINE_EXCEEDED))
                 .isEqualTo(ErrorCode.NO_LEADER);
         assertThat(reportedAfter(Method.Effect.READ, ErrorCode.DEADLINE_EXCEEDED, ErrorCode.NO_LEADER))
@@ -25,7 +25,7 @@ class TroublesTest {
     }
 
     @Test
-    void aTimeoutIsReportedIfNoMemberHasAnswered() {
+    void aTimeoutIsReportedIfNoMemberHasResponded() {
         assertThat(reportedAfter(Method.Effect.READ, ErrorCode.DEADLINE_EXCEEDED, ErrorCode.UNREACHABLE))
                 .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     }

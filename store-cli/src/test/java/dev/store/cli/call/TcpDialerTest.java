@@ -12,26 +12,26 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 /** Tests host name resolution and the fallback between the addresses of a host. */
-class DialTest {
-    private static final long PATIENCE = 20_000;
+class TcpDialerTest {
+    private static final long TIMEOUT_MILLIS = 20_000;
 
     @Test
-    void aHostIsReachedByWhicheverOfItsAddressesAnswers() throws IOException {
+    void aDeadAddressOfAHostIsSkipped() throws IOException {
         InetAddress dead = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         InetAddress alive = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, alive)) {
             Endpoint endpoint = new Endpoint("store.example", server.getLocalPort());
 
-            try (Socket socket = new Dial(host -> new InetAddress[] {dead, alive}).connect(endpoint, PATIENCE)) {
+            try (Socket socket = new TcpDialer(host -> new InetAddress[] {dead, alive}).connect(endpoint, TIMEOUT_MILLIS)) {
                 assertThat(socket.getInetAddress()).isEqualTo(alive);
             }
         }
     }
 
     @Test
-    void aLookupThatDoesNotEndTakesNoMoreThanItsTime() {
+    void aHangingLookupTimesOut() {
         CountDownLatch never = new CountDownLatch(1);
-        Dial dial = new Dial(host -> {
+        TcpDialer dial = new TcpDialer(host -> {
             try {
                 never.await();
             } catch (InterruptedException e) {
@@ -49,11 +49,11 @@ class DialTest {
     void anAddressIsNotLookedUp() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
-            Dial dial = new Dial(host -> {
+            TcpDialer dial = new TcpDialer(host -> {
                 throw new IOException("looked up " + host);
             });
 
-            try (Socket socket = dial.connect(endpoint, PATIENCE)) {
+            try (Socket socket = dial.connect(endpoint, TIMEOUT_MILLIS)) {
                 assertThat(socket.isConnected()).isTrue();
             }
         }

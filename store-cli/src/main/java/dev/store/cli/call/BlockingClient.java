@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  * unavailable. If the call is safe to retry, the client also skips a member that does not respond within its share of
  * the timeout.
  */
-public final class Calls implements AutoCloseable {
-    private static final long PAUSE_FIRST_MILLIS = 50;
-    private static final long PAUSE_MAX_MILLIS = 500;
+public final class BlockingClient implements AutoCloseable {
+    private static final long INITIAL_BACKOFF_MILLIS = 50;
+    private static final long MAX_BACKOFF_MILLIS = 500;
 
     private final List<Endpoint> endpoints;
-    private final Approach approach;
+    private final Credentials credentials;
     private final long timeoutMillis;
     private int current;
-    private @Nullable TlsDial tls;
-    private @Nullable Connection connection;
+    private @Nullable TlsDialer tls;
+    private @Nullable Http2Connection connection;
 
     /**
      * Creates a client. It connects on the first call.
@@ -33,9 +33,9 @@ public final class Calls implements AutoCloseable {
      * @param endpoints at least one member
      * @param timeoutMillis the timeout of each call, over all members tried; greater than 0
      */
-    public Calls(List<Endpoint> endpoints, Approach approach, long timeoutMillis) {
+    public BlockingClient(List<Endpoint> endpoints, Credentials credentials, long timeoutMillis) {
         this.endpoints = endpoints;
-        this.approach = approach;
+        this.credentials = credentials;
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -52,52 +52,52 @@ public final class Calls implements AutoCloseable {
     /**
      * Makes a server-streaming call and passes each response to the reader.
      *
-     * @param silenceMillis the longest time to wait between two responses
+     * @param idleTimeoutMillis the longest time to wait between two responses
      */
     public <Q extends MessageLite, R extends MessageLite> void stream(
-            Method<Q, R> method, Q request, long silenceMillis, AnswerReader<R> reader) throws IOException {
+            Method<Q, R> method, Q request, long idleTimeoutMillis, ResponseHandler<R> reader) throws IOException {
         // Failover is possible only until the first response. After that, the stream is bound to one member.
-        R answer = attempt(method, new Attempts<>(method, request) {
+        R response = attempt(method, new Attempts<>(method, request) {
             @Override
-            void send(Connection to, long millis) {
+            void send(Http2Connection to, long millis) {
                 // The timeout covers only the first response, so it must not be sent as the deadline of the stream.
                 to.send(method.path(), request, millis, false);
             }
 
             @Override
-            R finish(Connection to, R first, long millis) {
+            R finish(Http2Connection to, R first, long millis) {
                 return first;
             }
         });
-        Connection from = Objects.requireNonNull(connection);
-        while (answer != null) {
-            reader.read(answer);
-            answer = from.next(method.answers(), silenceMillis);
+        Http2Connection from = Objects.requireNonNull(connection);
+        while (response != null) {
+            reader.read(response);
+            response = from.next(method.responseParser(), idleTimeoutMillis);
         }
     }
 
     /** Receives the responses of a stream in order. */
-    public interface AnswerReader<R> {
+    public interface ResponseHandler<R> {
         /** Handles one response. */
-        void read(R answer) throws IOException;
+        void read(R response) throws IOException;
     }
 
     private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
-        TlsFiles files = approach.tls();
+        TlsFiles files = credentials.tls();
         if (files != null && tls == null) {
             // Initialize TLS before the deadline starts. On a busy machine this takes a new JVM seconds, which must not
             // count as a member's timeout.
-            tls = new TlsDial(files);
+            tls = new TlsDialer(files);
         }
         Deadline deadline = new Deadline(timeoutMillis);
-        Troubles troubles = new Troubles(method.effect(), endpoints.size(), timeoutMillis);
-        long pause = PAUSE_FIRST_MILLIS;
+        FailedAttempts failures = new FailedAttempts(method.effect(), endpoints.size(), timeoutMillis);
+        long pause = INITIAL_BACKOFF_MILLIS;
         long slowestRefusal = 0;
         for (int tried = 0; ; tried++) {
             int inRound = tried % endpoints.size();
             long left = deadline.leftMillis();
-            if (!troubles.hasTimeFor(left, slowestRefusal)) {
-                throw troubles.summary();
+            if (!failures.hasTimeFor(left, slowestRefusal)) {
+                throw failures.summary();
             }
             try {
                 long share = left / (endpoints.size() - inRound) + 1;
@@ -108,17 +108,17 @@ public final class Calls implements AutoCloseable {
                 if (e.code() != ErrorCode.UNREACHABLE) {
                     slowestRefusal = Math.max(slowestRefusal, left - deadline.leftMillis());
                 }
-                if (!troubles.mayGoOn(e)) {
-                    throw troubles.finalWord(e);
+                if (!failures.recordAndMayRetry(e)) {
+                    throw failures.terminalError(e);
                 }
                 current = (current + 1) % endpoints.size();
             }
             if (inRound == endpoints.size() - 1) {
-                if (troubles.nobodyThere(tried + 1)) {
-                    throw troubles.summary();
+                if (failures.allUnreachable(tried + 1)) {
+                    throw failures.summary();
                 }
                 pause(Math.min(pause, deadline.leftMillis()));
-                pause = Math.min(2 * pause, PAUSE_MAX_MILLIS);
+                pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS);
             }
         }
     }
@@ -135,34 +135,34 @@ public final class Calls implements AutoCloseable {
 
         R once(long connectMillis, long millis) {
             Deadline deadline = new Deadline(millis);
-            Connection to = connected(connectMillis);
+            Http2Connection to = connected(connectMillis);
             send(to, Math.max(1, deadline.leftMillis()));
-            R answer = to.next(method.answers(), Math.max(1, deadline.leftMillis()));
-            if (answer == null) {
+            R response = to.next(method.responseParser(), Math.max(1, deadline.leftMillis()));
+            if (response == null) {
                 throw new StoreException(
                         ErrorCode.INTERNAL, endpoint() + ": " + method.path() + " returned no response");
             }
-            return finish(to, answer, Math.max(1, deadline.leftMillis()));
+            return finish(to, response, Math.max(1, deadline.leftMillis()));
         }
 
-        void send(Connection to, long millis) {
+        void send(Http2Connection to, long millis) {
             to.send(method.path(), request, millis, true);
         }
 
-        R finish(Connection to, R answer, long millis) {
+        R finish(Http2Connection to, R response, long millis) {
             // The response is valid only if the status that follows it is OK.
-            to.next(method.answers(), millis);
-            return answer;
+            to.next(method.responseParser(), millis);
+            return response;
         }
     }
 
-    private Connection connected(long millis) {
-        Connection open = connection;
+    private Http2Connection connected(long millis) {
+        Http2Connection open = connection;
         if (open != null && open.reusable()) {
             return open;
         }
         disconnect();
-        open = Connection.open(endpoint(), approach, tls, millis);
+        open = Http2Connection.open(endpoint(), credentials, tls, millis);
         connection = open;
         return open;
     }

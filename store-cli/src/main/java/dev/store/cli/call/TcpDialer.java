@@ -15,16 +15,16 @@ import java.util.concurrent.TimeoutException;
  * Opens a TCP connection, trying each address of the host in turn. A name often has an unreachable IPv6 address and a
  * working IPv4 address, or the reverse.
  */
-final class Dial {
-    private final Lookup lookup;
+final class TcpDialer {
+    private final Resolver resolver;
 
     /** Resolves a host name. The system resolver can block for a long time. */
-    interface Lookup {
+    interface Resolver {
         InetAddress[] addresses(String host) throws IOException;
     }
 
-    Dial(Lookup lookup) {
-        this.lookup = lookup;
+    TcpDialer(Resolver resolver) {
+        this.resolver = resolver;
     }
 
     /** Connects within the timeout, or throws the error of the last address tried. */
@@ -53,7 +53,7 @@ final class Dial {
         if (isAddress(host)) {
             return new InetAddress[] {InetAddress.getByName(host)};
         }
-        FutureTask<InetAddress[]> task = new FutureTask<>(() -> lookup.addresses(host));
+        FutureTask<InetAddress[]> task = new FutureTask<>(() -> resolver.addresses(host));
         Thread thread = new Thread(task, "store-lookup");
         thread.setDaemon(true);
         thread.start();

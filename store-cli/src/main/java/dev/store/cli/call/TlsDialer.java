@@ -8,12 +8,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /** Performs the TLS handshake for HTTP/2 on a connected socket. Only commands that use TLS load this class. */
-final class TlsDial {
+final class TlsDialer {
     private static final String HTTP2 = "h2";
 
     private final SSLSocketFactory sockets;
 
-    TlsDial(TlsFiles files) {
+    TlsDialer(TlsFiles files) {
         sockets = files.context().getSocketFactory();
     }
 
@@ -21,7 +21,7 @@ final class TlsDial {
      * Returns the TLS socket after verifying that the certificate is valid for {@code name}. Closes the socket on
      * failure.
      */
-    Socket secure(Socket plain, String name, long timeoutMillis) throws IOException {
+    Socket handshake(Socket plain, String name, long timeoutMillis) throws IOException {
         try {
             SSLSocket socket = (SSLSocket) sockets.createSocket(plain, name, plain.getPort(), true);
             SSLParameters parameters = socket.getSSLParameters();

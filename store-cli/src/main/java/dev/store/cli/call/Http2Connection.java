@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Framing and header compression come from grpc-java's OkHttp transport. This class adds flow control, and the frame
  * sequence of a call as specified in "gRPC over HTTP/2".
  */
-final class Connection implements Closeable {
+final class Http2Connection implements Closeable {
     /** The largest response that is accepted, in bytes: the largest page (4 MiB), with room for its envelope. */
-    private static final int ANSWER_BYTES_MAX = 16 * 1024 * 1024;
+    private static final int RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
 
     /** The default maximum frame size of HTTP/2, which every peer accepts. */
     private static final int FRAME_BYTES = 16 * 1024;
@@ -41,80 +41,80 @@ final class Connection implements Closeable {
     private static final int GRPC_PREFIX_BYTES = 5;
     private static final int HTTP2_DEFAULT_WINDOW = 65_535;
     private static final long GRPC_TIMEOUT_MILLIS_MAX = 99_999_999;
-    private static final Dial DIAL = new Dial(InetAddress::getAllByName);
+    private static final TcpDialer DIALER = new TcpDialer(InetAddress::getAllByName);
 
     private final Endpoint endpoint;
-    private final Approach approach;
+    private final Credentials credentials;
     private final Socket socket;
     private final FrameReader reader;
     private final FrameWriter writer;
-    private final Exchange exchange;
+    private final Http2FrameHandler frames;
     private int nextStream = 3;
     /** When the wait for the current response started. For the first call, this includes the time to connect. */
-    private long waitsSinceNanos;
+    private long waitStartNanos;
 
-    private Connection(Endpoint endpoint, Approach approach, Socket socket, long begunNanos) throws IOException {
+    private Http2Connection(Endpoint endpoint, Credentials credentials, Socket socket, long startNanos) throws IOException {
         this.endpoint = endpoint;
-        this.approach = approach;
-        this.waitsSinceNanos = begunNanos;
+        this.credentials = credentials;
+        this.waitStartNanos = startNanos;
         this.socket = socket;
         Http2 http2 = new Http2();
         BufferedSink sink = Okio.buffer(Okio.sink(socket.getOutputStream()));
         this.writer = http2.newWriter(sink, true);
         this.reader = http2.newReader(Okio.buffer(Okio.source(socket.getInputStream())), true);
-        this.exchange = new Exchange(writer);
+        this.frames = new Http2FrameHandler(writer);
     }
 
     /** Connects within the timeout, or fails with {@link ErrorCode#UNREACHABLE}. */
-    static Connection open(Endpoint endpoint, Approach approach, @Nullable TlsDial tls, long timeoutMillis) {
-        long begunNanos = System.nanoTime();
+    static Http2Connection open(Endpoint endpoint, Credentials credentials, @Nullable TlsDialer tls, long timeoutMillis) {
+        long startNanos = System.nanoTime();
         Socket socket;
         try {
-            socket = DIAL.connect(endpoint, Math.min(timeoutMillis, CONNECT_MILLIS_MAX));
+            socket = DIALER.connect(endpoint, Math.min(timeoutMillis, CONNECT_MILLIS_MAX));
             if (tls != null) {
-                long left = timeoutMillis - (System.nanoTime() - begunNanos) / 1_000_000;
-                socket = tls.secure(socket, approach.nameOf(endpoint), left);
+                long left = timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
+                socket = tls.handshake(socket, credentials.serverNameOf(endpoint), left);
             }
         } catch (IOException e) {
-            throw Failures.unreachable(endpoint, e);
+            throw TransportErrors.unreachable(endpoint, e);
         }
         try {
-            Connection connection = new Connection(endpoint, approach, socket, begunNanos);
-            connection.greet();
+            Http2Connection connection = new Http2Connection(endpoint, credentials, socket, startNanos);
+            connection.sendPreface();
             return connection;
         } catch (IOException e) {
             close(socket);
-            throw Failures.broken(endpoint, e, false, approach.tls() != null);
+            throw TransportErrors.broken(endpoint, e, false, credentials.tls() != null);
         }
     }
 
-    private void greet() throws IOException {
+    private void sendPreface() throws IOException {
         writer.connectionPreface();
         Settings settings = new Settings();
         settings.set(Settings.ENABLE_PUSH, 0, 0);
-        settings.set(Settings.INITIAL_WINDOW_SIZE, 0, Exchange.WINDOW);
+        settings.set(Settings.INITIAL_WINDOW_SIZE, 0, Http2FrameHandler.WINDOW);
         writer.settings(settings);
-        writer.windowUpdate(0, Exchange.WINDOW - HTTP2_DEFAULT_WINDOW);
+        writer.windowUpdate(0, Http2FrameHandler.WINDOW - HTTP2_DEFAULT_WINDOW);
     }
 
     /** Returns whether the connection can carry another call. */
     boolean reusable() {
-        return exchange.ended() && exchange.reset() == null && !exchange.goingAway() && !socket.isClosed();
+        return frames.streamClosed() && frames.reset() == null && !frames.goingAway() && !socket.isClosed();
     }
 
     /**
      * Sends a request. Read its responses with {@link #next}.
      *
-     * @param told whether to send the timeout as the call's deadline, so that the member cancels the call when it
+     * @param sendDeadline whether to send the timeout as the call's deadline, so that the member cancels the call when it
      *     expires
      */
-    void send(String path, MessageLite request, long timeoutMillis, boolean told) {
+    void send(String path, MessageLite request, long timeoutMillis, boolean sendDeadline) {
         int stream = nextStream;
         if (stream > 3) {
-            waitsSinceNanos = System.nanoTime();
+            waitStartNanos = System.nanoTime();
         }
         nextStream += 2;
-        exchange.begin(stream);
+        frames.begin(stream);
         Deadline deadline = new Deadline(timeoutMillis);
         try {
             byte[] message = request.toByteArray();
@@ -122,13 +122,13 @@ final class Connection implements Closeable {
             data.writeByte(0);
             data.writeInt(message.length);
             data.write(message);
-            writer.synStream(false, false, stream, 0, headers(path, told ? timeoutMillis : 0));
+            writer.synStream(false, false, stream, 0, headers(path, sendDeadline ? timeoutMillis : 0));
             boolean sent = false;
-            while (!sent && !exchange.ended()) {
-                int bytes = (int) Math.min(Math.min(data.size(), FRAME_BYTES), exchange.sendWindow());
+            while (!sent && !frames.streamClosed()) {
+                int bytes = (int) Math.min(Math.min(data.size(), FRAME_BYTES), frames.sendWindow());
                 if (bytes > 0) {
                     sent = bytes == data.size();
-                    exchange.sent(bytes);
+                    frames.sent(bytes);
                     writer.data(sent, stream, data, bytes);
                 } else {
                     writer.flush();
@@ -145,25 +145,25 @@ final class Connection implements Closeable {
     <R> @Nullable R next(Parser<R> parser, long timeoutMillis) {
         Deadline deadline = new Deadline(timeoutMillis);
         try {
-            Buffer body = exchange.body();
+            Buffer body = frames.body();
             while (true) {
                 if (body.size() >= GRPC_PREFIX_BYTES) {
                     int length = body.getByte(1) << 24
                             | (body.getByte(2) & 0xff) << 16
                             | (body.getByte(3) & 0xff) << 8
                             | (body.getByte(4) & 0xff);
-                    if (body.getByte(0) != 0 || length < 0 || length > ANSWER_BYTES_MAX) {
+                    if (body.getByte(0) != 0 || length < 0 || length > RESPONSE_BYTES_MAX) {
                         throw new IOException("a response of " + length + " bytes, compression flag " + body.getByte(0)
-                                + " (expected: at most " + ANSWER_BYTES_MAX + " bytes, not compressed)");
+                                + " (expected: at most " + RESPONSE_BYTES_MAX + " bytes, not compressed)");
                     }
                     if (body.size() >= GRPC_PREFIX_BYTES + length) {
                         body.skip(GRPC_PREFIX_BYTES);
-                        waitsSinceNanos = System.nanoTime();
+                        waitStartNanos = System.nanoTime();
                         return parser.parseFrom(body.readByteArray(length));
                     }
                 }
-                if (exchange.ended()) {
-                    Failures.throwUnlessOk(endpoint, exchange);
+                if (frames.streamClosed()) {
+                    TransportErrors.throwUnlessOk(endpoint, frames);
                     return null;
                 }
                 readFrame(deadline);
@@ -179,7 +179,7 @@ final class Connection implements Closeable {
             throw new SocketTimeoutException();
         }
         socket.setSoTimeout(millis(left));
-        if (!reader.nextFrame(exchange)) {
+        if (!reader.nextFrame(frames)) {
             // The frame reader reports any failure to read a frame header as end of stream, including a timeout.
             throw deadline.leftMillis() <= 0
                     ? new SocketTimeoutException()
@@ -188,25 +188,25 @@ final class Connection implements Closeable {
     }
 
     private StoreException broken(IOException e) {
-        long waitedMillis = (System.nanoTime() - waitsSinceNanos) / 1_000_000;
+        long waitedMillis = (System.nanoTime() - waitStartNanos) / 1_000_000;
         close();
-        if (e instanceof SocketTimeoutException && exchange.settled()) {
+        if (e instanceof SocketTimeoutException && frames.settingsReceived()) {
             return new StoreException(
                     ErrorCode.DEADLINE_EXCEEDED, endpoint + " did not respond within " + waitedMillis + " ms");
         }
-        return Failures.broken(endpoint, e, exchange.settled(), approach.tls() != null);
+        return TransportErrors.broken(endpoint, e, frames.settingsReceived(), credentials.tls() != null);
     }
 
     private List<Header> headers(String path, long timeoutMillis) {
         List<Header> headers = new ArrayList<>();
         headers.add(new Header(Header.TARGET_METHOD, "POST"));
-        headers.add(new Header(Header.TARGET_SCHEME, approach.tls() == null ? "http" : "https"));
+        headers.add(new Header(Header.TARGET_SCHEME, credentials.tls() == null ? "http" : "https"));
         headers.add(new Header(Header.TARGET_PATH, path));
         headers.add(new Header(Header.TARGET_AUTHORITY, endpoint.toString()));
         headers.add(new Header("te", "trailers"));
         headers.add(new Header("content-type", "application/grpc"));
         headers.add(new Header("user-agent", "store-cli"));
-        String token = approach.token();
+        String token = credentials.token();
         if (token != null && !path.equals(AccessMethods.LOGIN)) {
             headers.add(new Header("authorization", "Bearer ".concat(token)));
         }

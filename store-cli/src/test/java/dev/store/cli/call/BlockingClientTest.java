@@ -41,15 +41,15 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the CLI's minimal gRPC client: flow control, failover, retries and error reporting. */
 @Timeout(30)
-class CallsTest {
+class BlockingClientTest {
     private static final GetRequest GET =
             GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     private static final PutRequest PUT = PutRequest.newBuilder()
             .setOperation(OperationId.newBuilder().setClientId(7).setSequence(1))
             .build();
 
-    private static Calls calls(long timeoutMillis, String... endpoints) {
-        return new Calls(Endpoint.parseList(String.join(",", endpoints)), Approach.PLAIN, timeoutMillis);
+    private static BlockingClient calls(long timeoutMillis, String... endpoints) {
+        return new BlockingClient(Endpoint.parseList(String.join(",", endpoints)), Credentials.PLAIN, timeoutMillis);
     }
 
     private static GetResponse value(int bytes) {
@@ -65,10 +65,10 @@ class CallsTest {
     }
 
     @Test
-    void answersLargerThanTheWindowArriveWhole() throws IOException {
+    void responsesLargerThanTheWindowArriveComplete() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(9 << 20)));
-                Calls calls = calls(10_000, member.endpoint())) {
+                BlockingClient calls = calls(10_000, member.endpoint())) {
             assertThat(calls.unary(Methods.get(), GET).getEntry().getValue().size())
                     .isEqualTo(9 << 20);
         }
@@ -81,7 +81,7 @@ class CallsTest {
                 .build();
         try (ScriptedMember member = ScriptedMember.start(
                         ScriptedMember.unary(KVGrpc.getPutMethod(), q -> PutResponse.getDefaultInstance()));
-                Calls calls = calls(10_000, member.endpoint())) {
+                BlockingClient calls = calls(10_000, member.endpoint())) {
             calls.unary(Methods.put(), large);
 
             assertThat(member.requests()).containsExactly(large);
@@ -92,7 +92,7 @@ class CallsTest {
     void oneConnectionServesCallAfterCall() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(100_000)));
-                Calls calls = calls(10_000, member.endpoint())) {
+                BlockingClient calls = calls(10_000, member.endpoint())) {
             for (int i = 0; i < 100; i++) {
                 calls.unary(Methods.get(), GET);
             }
@@ -101,10 +101,10 @@ class CallsTest {
     }
 
     @Test
-    void aMemberThatCannotBeReachedIsPassedOver() throws IOException {
+    void anUnreachableMemberIsSkipped() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
-                Calls calls = calls(5_000, unusedEndpoint(), member.endpoint())) {
+                BlockingClient calls = calls(5_000, unusedEndpoint(), member.endpoint())) {
             calls.unary(Methods.get(), GET);
 
             assertThat(calls.endpoint()).hasToString(member.endpoint());
@@ -112,11 +112,11 @@ class CallsTest {
     }
 
     @Test
-    void whatIsWrongWithAMemberThatIsThereIsToldRatherThanThatOthersAreDown() throws IOException {
+    void theErrorOfAReachableMemberTakesPrecedence() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
                 }));
-                Calls calls = calls(2_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
+                BlockingClient calls = calls(2_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER))
@@ -125,12 +125,12 @@ class CallsTest {
     }
 
     @Test
-    void aFrozenMemberIsPassedOver() throws IOException {
+    void aFrozenMemberIsSkipped() throws IOException {
         // The kernel accepts the connection but no process responds, as with a member that was paused by SIGSTOP.
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
-                Calls calls = calls(5_000, "127.0.0.1:" + frozen.getLocalPort(), member.endpoint())) {
+                BlockingClient calls = calls(5_000, "127.0.0.1:" + frozen.getLocalPort(), member.endpoint())) {
             calls.unary(Methods.get(), GET);
 
             assertThat(member.requests()).hasSize(1);
@@ -138,7 +138,7 @@ class CallsTest {
     }
 
     @Test
-    void aChangeThatMayHaveTakenEffectIsSentAgainWithTheSameId() throws IOException {
+    void anIdempotentWriteIsRetriedWithTheSameId() throws IOException {
         AtomicInteger times = new AtomicInteger();
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getPutMethod(), q -> {
                     if (times.incrementAndGet() == 1) {
@@ -146,7 +146,7 @@ class CallsTest {
                     }
                     return PutResponse.getDefaultInstance();
                 }));
-                Calls calls = calls(5_000, member.endpoint())) {
+                BlockingClient calls = calls(5_000, member.endpoint())) {
             calls.unary(Methods.put(), PUT);
 
             assertThat(member.requests()).containsExactly(PUT, PUT);
@@ -154,11 +154,11 @@ class CallsTest {
     }
 
     @Test
-    void aChangeWithoutAnIdIsNotSentAgain() throws IOException {
+    void aNonIdempotentWriteIsNotRetried() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
                     throw new StoreException(ErrorCode.CONNECTION_LOST, "lost");
                 }));
-                Calls calls = calls(5_000, member.endpoint())) {
+                BlockingClient calls = calls(5_000, member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
@@ -167,7 +167,7 @@ class CallsTest {
     }
 
     @Test
-    void aChangeThatIsRefusedUntilTheDeadlineIsReportedAsRefusedWithItsReasonOnce() throws IOException {
+    void aWriteRejectedUntilTheDeadlineReportsTheRejectionOnce() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
                     // Simulates a rejection that takes longer than the remaining time.
                     ErrorCode code = Objects.requireNonNull(Context.current().getDeadline())
@@ -177,7 +177,7 @@ class CallsTest {
                             : ErrorCode.MEMBERSHIP_BUSY;
                     throw new StoreException(code, "busy");
                 }));
-                Calls calls = calls(3_000, member.endpoint(), member.endpoint())) {
+                BlockingClient calls = calls(3_000, member.endpoint(), member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMBERSHIP_BUSY))
@@ -186,7 +186,7 @@ class CallsTest {
     }
 
     @Test
-    void aChangeWithoutAnIdHasAllTheTimeAtOneMember() throws IOException {
+    void aNonIdempotentWriteGetsTheWholeTimeoutOnOneMember() throws IOException {
         List<Long> secondsLeft = new CopyOnWriteArrayList<>();
         try (ScriptedMember member = ScriptedMember.start(
                         ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
@@ -197,7 +197,7 @@ class CallsTest {
                             secondsLeft.add(secondsLeft());
                             return MemberChangeResponse.getDefaultInstance();
                         }));
-                Calls calls = calls(3_000_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
+                BlockingClient calls = calls(3_000_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
             calls.unary(Methods.get(), GET);
             calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance());
 
@@ -211,9 +211,9 @@ class CallsTest {
     }
 
     @Test
-    void aChangeThatNobodyAnswersHasAnUnknownOutcome() throws IOException {
+    void aWriteWithoutAResponseHasAnUnknownOutcome() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unresponsive(KVGrpc.getPutMethod()));
-                Calls calls = calls(300, member.endpoint())) {
+                BlockingClient calls = calls(300, member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.put(), PUT))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
@@ -227,7 +227,7 @@ class CallsTest {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.COMPACTED, message, Map.of("compact_revision", "17"), null);
                 }));
-                Calls calls = calls(5_000, member.endpoint())) {
+                BlockingClient calls = calls(5_000, member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(StoreException.class, e -> {
                         assertThat(e.code()).isEqualTo(ErrorCode.COMPACTED);
@@ -238,7 +238,7 @@ class CallsTest {
     }
 
     @Test
-    void membersWithoutLeaderAreAskedAgainUntilThereIsOne() throws IOException {
+    void aCallIsRetriedUntilThereIsALeader() throws IOException {
         AtomicInteger times = new AtomicInteger();
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     if (times.incrementAndGet() < 4) {
@@ -246,7 +246,7 @@ class CallsTest {
                     }
                     return value(1);
                 }));
-                Calls calls = calls(10_000, member.endpoint())) {
+                BlockingClient calls = calls(10_000, member.endpoint())) {
             calls.unary(Methods.get(), GET);
 
             assertThat(member.requests()).hasSize(4);
@@ -254,10 +254,10 @@ class CallsTest {
     }
 
     @Test
-    void whenNobodyCanBeReachedTheErrorNamesEveryMember() throws IOException {
+    void theErrorNamesEveryUnreachableMember() throws IOException {
         String one = unusedEndpoint();
         String two = unusedEndpoint();
-        try (Calls calls = calls(60_000, one, two)) {
+        try (BlockingClient calls = calls(60_000, one, two)) {
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNREACHABLE))
@@ -267,9 +267,9 @@ class CallsTest {
     }
 
     @Test
-    void anotherKindOfServerIsTold() throws Exception {
+    void aServerOfAnotherProtocolIsReported() throws Exception {
         try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                Calls calls = calls(1_000, "127.0.0.1:" + http.getLocalPort())) {
+                BlockingClient calls = calls(1_000, "127.0.0.1:" + http.getLocalPort())) {
             CompletableFuture<Void> server = CompletableFuture.runAsync(() -> {
                 try {
                     while (true) {
@@ -293,10 +293,10 @@ class CallsTest {
     }
 
     @Test
-    void aCallThatTheMemberDoesNotOfferIsTold() throws IOException {
+    void anUnimplementedMethodIsReported() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unresponsive(MaintenanceGrpc.getStatusMethod()));
-                Calls calls = calls(1_000, member.endpoint())) {
+                BlockingClient calls = calls(1_000, member.endpoint())) {
             assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNIMPLEMENTED))
@@ -314,7 +314,7 @@ class CallsTest {
         }
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks));
-                Calls calls = calls(10_000, member.endpoint())) {
+                BlockingClient calls = calls(10_000, member.endpoint())) {
             List<SnapshotChunk> read = new ArrayList<>();
             calls.stream(Methods.snapshot(), SnapshotRequest.getDefaultInstance(), 10_000, read::add);
 

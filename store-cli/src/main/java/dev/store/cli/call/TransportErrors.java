@@ -17,11 +17,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Converts transport errors and gRPC statuses into {@link StoreException}s. */
-final class Failures {
+final class TransportErrors {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-    private Failures() {}
+    private TransportErrors() {}
 
     /** Returns the error for a failed connection attempt. Nothing was sent. */
     static StoreException unreachable(Endpoint endpoint, IOException e) {
@@ -73,18 +73,18 @@ final class Failures {
     }
 
     /** Throws the error of a finished call, unless its status is OK. */
-    static void throwUnlessOk(Endpoint endpoint, Exchange exchange) {
-        if (exchange.wantsTls()) {
+    static void throwUnlessOk(Endpoint endpoint, Http2FrameHandler frames) {
+        if (frames.requiresTls()) {
             throw TlsTrouble.plainRefused(endpoint.toString());
         }
-        io.grpc.okhttp.internal.framed.ErrorCode reset = exchange.reset();
+        io.grpc.okhttp.internal.framed.ErrorCode reset = frames.reset();
         if (reset != null) {
             if (reset == io.grpc.okhttp.internal.framed.ErrorCode.REFUSED_STREAM) {
                 throw new StoreException(ErrorCode.NOT_READY, endpoint + ": is not accepting requests");
             }
             throw new StoreException(ErrorCode.CONNECTION_LOST, endpoint + ": the stream was reset: " + reset);
         }
-        String status = exchange.grpcStatus();
+        String status = frames.grpcStatus();
         if ("0".equals(status)) {
             return;
         }
@@ -92,9 +92,9 @@ final class Failures {
             throw new StoreException(
                     ErrorCode.CONNECTION_LOST,
                     endpoint + ": does not respond like a Store member; is this the client port? (HTTP status "
-                            + exchange.httpStatus() + ", no gRPC status)");
+                            + frames.httpStatus() + ", no gRPC status)");
         }
-        throw fromStatus(endpoint, status, exchange.grpcMessage(), exchange.grpcDetails());
+        throw fromStatus(endpoint, status, frames.grpcMessage(), frames.grpcDetails());
     }
 
     private static StoreException fromStatus(

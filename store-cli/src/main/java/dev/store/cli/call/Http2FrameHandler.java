@@ -14,7 +14,7 @@ import okio.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** Handles incoming HTTP/2 frames, and holds the state of the connection and of the call in flight. */
-final class Exchange implements FrameReader.Handler {
+final class Http2FrameHandler implements FrameReader.Handler {
     /** The receive window in bytes, per stream and per connection. */
     static final int WINDOW = 4 * 1024 * 1024;
 
@@ -22,16 +22,16 @@ final class Exchange implements FrameReader.Handler {
 
     private final FrameWriter writer;
 
-    private boolean settled;
+    private boolean settingsReceived;
     private boolean goingAway;
-    private boolean wantsTls;
+    private boolean requiresTls;
     private long initialWindow = HTTP2_DEFAULT_WINDOW;
     private long connectionWindow = HTTP2_DEFAULT_WINDOW;
     private long streamWindow;
-    private long unreported;
+    private long unacknowledgedBytes;
 
     private int stream;
-    private boolean ended;
+    private boolean streamClosed;
     private @Nullable ErrorCode reset;
     private final Buffer body = new Buffer();
     private @Nullable String httpStatus;
@@ -39,7 +39,7 @@ final class Exchange implements FrameReader.Handler {
     private @Nullable String grpcMessage;
     private @Nullable String grpcDetails;
 
-    Exchange(FrameWriter writer) {
+    Http2FrameHandler(FrameWriter writer) {
         this.writer = writer;
     }
 
@@ -47,7 +47,7 @@ final class Exchange implements FrameReader.Handler {
     void begin(int newStream) {
         stream = newStream;
         streamWindow = initialWindow;
-        ended = false;
+        streamClosed = false;
         reset = null;
         body.clear();
         httpStatus = null;
@@ -57,8 +57,8 @@ final class Exchange implements FrameReader.Handler {
     }
 
     /** Returns whether the peer has sent its SETTINGS frame, which shows that it speaks HTTP/2. */
-    boolean settled() {
-        return settled;
+    boolean settingsReceived() {
+        return settingsReceived;
     }
 
     /** Returns whether the peer accepts no more calls on this connection. */
@@ -67,13 +67,13 @@ final class Exchange implements FrameReader.Handler {
     }
 
     /** Returns whether the peer requires TLS. */
-    boolean wantsTls() {
-        return wantsTls;
+    boolean requiresTls() {
+        return requiresTls;
     }
 
     /** Returns whether the current stream is closed. */
-    boolean ended() {
-        return ended;
+    boolean streamClosed() {
+        return streamClosed;
     }
 
     @Nullable
@@ -119,18 +119,18 @@ final class Exchange implements FrameReader.Handler {
     public void data(boolean last, int id, BufferedSource source, int length, int paddedLength) throws IOException {
         if (id == stream) {
             source.readFully(body, length);
-            ended |= last;
+            streamClosed |= last;
         } else {
             source.skip(length);
         }
-        unreported += paddedLength;
-        if (unreported >= WINDOW / 2) {
-            writer.windowUpdate(0, unreported);
-            if (!ended) {
-                writer.windowUpdate(stream, unreported);
+        unacknowledgedBytes += paddedLength;
+        if (unacknowledgedBytes >= WINDOW / 2) {
+            writer.windowUpdate(0, unacknowledgedBytes);
+            if (!streamClosed) {
+                writer.windowUpdate(stream, unacknowledgedBytes);
             }
             writer.flush();
-            unreported = 0;
+            unacknowledgedBytes = 0;
         }
     }
 
@@ -149,20 +149,20 @@ final class Exchange implements FrameReader.Handler {
                 default -> {}
             }
         }
-        ended |= last;
+        streamClosed |= last;
     }
 
     @Override
     public void rstStream(int id, ErrorCode error) {
         if (id == stream) {
             reset = error;
-            ended = true;
+            streamClosed = true;
         }
     }
 
     @Override
     public void settings(boolean clearPrevious, Settings settings) {
-        settled = true;
+        settingsReceived = true;
         if (settings.isSet(Settings.INITIAL_WINDOW_SIZE)) {
             long window = settings.get(Settings.INITIAL_WINDOW_SIZE);
             streamWindow += window - initialWindow;
@@ -196,11 +196,11 @@ final class Exchange implements FrameReader.Handler {
     @Override
     public void goAway(int lastStream, ErrorCode error, ByteString debugData) {
         goingAway = true;
-        wantsTls |= error == ErrorCode.INADEQUATE_SECURITY;
-        if ((wantsTls || stream > lastStream) && !ended) {
+        requiresTls |= error == ErrorCode.INADEQUATE_SECURITY;
+        if ((requiresTls || stream > lastStream) && !streamClosed) {
             // The peer has not processed this call and never will.
             reset = ErrorCode.REFUSED_STREAM;
-            ended = true;
+            streamClosed = true;
         }
     }
 
