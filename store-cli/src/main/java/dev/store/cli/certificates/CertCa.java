@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
         header = "Create a certificate authority (CA): ca.pem and ca-key.pem.",
         description = "The CA is valid for 10 years. Anyone who has its key can issue certificates, so keep the key"
                 + " off the nodes.")
-final class CertCa extends CertMaking {
+final class CertCa extends CertIssueCommand {
     @Option(
             names = "--subject",
             paramLabel = "NAME",
@@ -25,8 +25,8 @@ final class CertCa extends CertMaking {
     }
 
     @Override
-    String make(CertificateFolder files) throws IOException {
-        files.makeAuthority(subject);
+    String issue(CertificateDirectory files) throws IOException {
+        files.createCa(subject);
         return "ca";
     }
 }

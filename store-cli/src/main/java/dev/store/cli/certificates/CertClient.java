@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         name = "client",
         header = "Issue a client certificate for a user, valid for one year.",
         description = "A client that presents the certificate is authenticated as USER.")
-final class CertClient extends CertMaking {
+final class CertClient extends CertIssueCommand {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@+-]{1,64}");
 
     @Parameters(index = "0", paramLabel = "USER", description = "User name.")
@@ -22,12 +22,12 @@ final class CertClient extends CertMaking {
     }
 
     @Override
-    String make(CertificateFolder files) throws IOException {
+    String issue(CertificateDirectory files) throws IOException {
         if (!NAME.matcher(user).matches()) {
             throw new IllegalArgumentException(
                     "USER: \"" + user + "\" (expected: 1 to 64 of a-z, A-Z, 0-9 and . _ - @ +)");
         }
-        files.makeClient(user);
+        files.issueClient(user);
         return user;
     }
 }

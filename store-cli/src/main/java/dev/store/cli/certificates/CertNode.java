@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         description = "The certificate includes the names localhost and NAME.member.store, which identifies the node"
                 + " to other members.",
         footer = {"", "Examples:", "  store cert node n1 --address 10.0.0.1,store-1.example.com"})
-final class CertNode extends CertMaking {
+final class CertNode extends CertIssueCommand {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
     private static final Pattern HOST =
             Pattern.compile("[a-zA-Z0-9*]([a-zA-Z0-9.-]{0,251}[a-zA-Z0-9])?|[0-9a-fA-F:.]+");
@@ -36,13 +36,13 @@ final class CertNode extends CertMaking {
     }
 
     @Override
-    String make(CertificateFolder files) throws IOException {
+    String issue(CertificateDirectory files) throws IOException {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "NAME: \"" + name + "\" (expected: a DNS label of 1 to 63 letters, digits and '-')");
         }
         checkHosts(hosts);
-        files.makeNode(name, hosts);
+        files.issueNode(name, hosts);
         return name;
     }
 

@@ -27,7 +27,7 @@ final class CertRenew extends OfflineCommand {
             order = 1,
             description = "Directory of ca.pem and ca-key.pem. Default: the directory of the certificate.")
     @Nullable
-    Path folder;
+    Path directory;
 
     CertRenew(Context context) {
         super(context);
@@ -35,13 +35,13 @@ final class CertRenew extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        List<Shown> renewed = new ArrayList<>();
+        List<CertificateRow> renewed = new ArrayList<>();
         for (Path file : files) {
             Path beside = file.toAbsolutePath().getParent();
-            Path authority = folder != null ? folder : beside != null ? beside : Path.of(".");
-            renewed.add(new Shown(file, new CertificateFolder(authority, true).renew(file)));
+            Path caDirectory = directory != null ? directory : beside != null ? beside : Path.of(".");
+            renewed.add(new CertificateRow(file, new CertificateDirectory(caDirectory, true).renew(file)));
         }
-        Listing<Shown> listing = new Listing<>(context, json(), "certificates", Shown.COLUMNS);
+        Listing<CertificateRow> listing = new Listing<>(context, json(), "certificates", CertificateRow.COLUMNS);
         listing.add(renewed);
         return listing.print("no certificates");
     }

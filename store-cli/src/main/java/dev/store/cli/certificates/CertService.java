@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
                     + " authenticates them as the user SERVICE."
         },
         footer = {"", "Examples:", "  store cert service payments --address payments.example.com"})
-final class CertService extends CertMaking {
+final class CertService extends CertIssueCommand {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,64}");
 
     private static final String MEMBER = ".member.store";
@@ -40,7 +40,7 @@ final class CertService extends CertMaking {
     }
 
     @Override
-    String make(CertificateFolder files) throws IOException {
+    String issue(CertificateDirectory files) throws IOException {
         if (!NAME.matcher(service).matches()) {
             throw new IllegalArgumentException(
                     "SERVICE: \"" + service + "\" (expected: 1 to 64 of a-z, A-Z, 0-9 and . _ -)");
@@ -52,7 +52,7 @@ final class CertService extends CertMaking {
                     + " (expected: another name; this suffix identifies cluster members, for which you use"
                     + " `store cert node`)");
         }
-        files.makeService(service, hosts);
+        files.issueService(service, hosts);
         return service;
     }
 }

@@ -28,16 +28,16 @@ final class CertShow extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        List<Shown> shown = new ArrayList<>();
+        List<CertificateRow> shown = new ArrayList<>();
         for (Path file : files) {
             if (files.size() > 1 && file.toString().endsWith("-key.pem")) {
                 continue; // The glob *.pem also matches key files.
             }
             for (X509Certificate certificate : PemText.certificates(file)) {
-                shown.add(new Shown(file, certificate));
+                shown.add(new CertificateRow(file, certificate));
             }
         }
-        Listing<Shown> listing = new Listing<>(context, json(), "certificates", Shown.COLUMNS);
+        Listing<CertificateRow> listing = new Listing<>(context, json(), "certificates", CertificateRow.COLUMNS);
         listing.add(shown);
         return listing.print("no certificates");
     }

@@ -10,7 +10,7 @@ import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
-import dev.store.cli.certificates.CertificateFolder;
+import dev.store.cli.certificates.CertificateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,11 +29,11 @@ final class LocalSecurity {
     private static final long PATIENCE_MILLIS = 30_000;
 
     private final Path folder;
-    private final CertificateFolder certificates;
+    private final CertificateDirectory certificates;
 
     LocalSecurity(Path clusterFolder) {
         this.folder = clusterFolder;
-        this.certificates = new CertificateFolder(certificates(clusterFolder), true);
+        this.certificates = new CertificateDirectory(certificates(clusterFolder), true);
     }
 
     static Path certificates(Path clusterFolder) {
@@ -41,7 +41,7 @@ final class LocalSecurity {
     }
 
     Path authority() {
-        return certificates.authority();
+        return certificates.caCertificate();
     }
 
     Path token() {
@@ -62,9 +62,9 @@ final class LocalSecurity {
 
     /** Issues the certificates for the cluster's first start. */
     void prepare(List<LocalNode> nodes) throws IOException {
-        certificates.makeAuthority("Store local CA");
+        certificates.createCa("Store local CA");
         for (LocalNode node : nodes) {
-            certificates.makeNode(node.name(), List.of(LocalNode.HOST));
+            certificates.issueNode(node.name(), List.of(LocalNode.HOST));
         }
     }
 

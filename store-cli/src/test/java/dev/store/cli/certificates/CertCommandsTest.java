@@ -29,20 +29,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class CertCommandsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private CommandRun run(String... line) {
         String[] all = List.of(line).toArray(new String[line.length + 2]);
         all[line.length] = "--dir";
-        all[line.length + 1] = folder.toString();
+        all[line.length + 1] = directory.toString();
         return new CommandRun().run(all);
     }
 
     private String file(String name) {
-        return folder.resolve(name).toString();
+        return directory.resolve(name).toString();
     }
 
-    private void make() {
+    private void issueCertificates() {
         assertThat(run("cert", "ca").exitCode()).isEqualTo(ExitCode.OK);
         CommandRun node = run("cert", "node", "n1", "--address", "10.0.0.1,store-1.example.com");
         assertThat(node.exitCode()).as(node.err()).isEqualTo(ExitCode.OK);
@@ -50,14 +50,14 @@ class CertCommandsTest {
     }
 
     @Test
-    void aNodeAndAUserBelieveEachOther() throws IOException {
-        make();
+    void aNodeAndAUserAuthenticateEachOther() throws IOException {
+        issueCertificates();
         try (ScriptedMember member = ScriptedMember.startWithTls(
                 TlsServerCredentials.newBuilder()
                         .keyManager(
-                                folder.resolve("n1.pem").toFile(),
-                                folder.resolve("n1-key.pem").toFile())
-                        .trustManager(folder.resolve("ca.pem").toFile())
+                                directory.resolve("n1.pem").toFile(),
+                                directory.resolve("n1-key.pem").toFile())
+                        .trustManager(directory.resolve("ca.pem").toFile())
                         .clientAuth(ClientAuth.REQUIRE)
                         .build(),
                 unary(KVGrpc.getGetMethod(), request -> GetResponse.newBuilder()
@@ -73,7 +73,7 @@ class CertCommandsTest {
                 assertThat(get.exitCode()).as(get.err()).isEqualTo(ExitCode.OK);
             }
         }
-        assertThat(PemText.certificates(folder.resolve("alice+ops@example.pem"))
+        assertThat(PemText.certificates(directory.resolve("alice+ops@example.pem"))
                         .get(0)
                         .getSubjectX500Principal()
                         .getName())
@@ -81,13 +81,13 @@ class CertCommandsTest {
     }
 
     @Test
-    void aServiceIsKnownByItsNameToThoseItCallsAndThoseItServes() throws Exception {
-        make();
+    void aServiceCertificateWorksForServerAndClientAuthentication() throws Exception {
+        issueCertificates();
         assertThat(run("cert", "service", "payments", "--address", "payments.example.com")
                         .exitCode())
                 .isEqualTo(ExitCode.OK);
         X509Certificate made =
-                PemText.certificates(folder.resolve("payments.pem")).get(0);
+                PemText.certificates(directory.resolve("payments.pem")).get(0);
 
         assertThat(made.getSubjectAlternativeNames())
                 .extracting(name -> String.valueOf(name.get(1)))
@@ -96,16 +96,16 @@ class CertCommandsTest {
     }
 
     @Test
-    void aServiceIsNoMember() {
-        make();
+    void aServiceCannotGetAMemberName() {
+        issueCertificates();
 
         assertThat(run("cert", "service", "n1.member.store").err()).contains("this suffix identifies cluster members");
     }
 
     @Test
-    void keysAreForTheirOwnerAndNothingIsReplacedUnasked() throws IOException {
-        make();
-        Path key = folder.resolve("n1-key.pem");
+    void keysArePrivateAndOverwrittenOnlyWithForce() throws IOException {
+        issueCertificates();
+        Path key = directory.resolve("n1-key.pem");
         String before = Files.readString(key);
 
         CommandRun again = run("cert", "node", "n1");
@@ -121,15 +121,15 @@ class CertCommandsTest {
 
     @Test
     void aRenewedCertificateHasTheSameKeyAndNames() throws Exception {
-        make();
-        X509Certificate old = PemText.certificates(folder.resolve("n1.pem")).get(0);
-        String key = Files.readString(folder.resolve("n1-key.pem"));
-        Files.setLastModifiedTime(folder.resolve("n1-key.pem"), FileTime.from(Instant.EPOCH));
+        issueCertificates();
+        X509Certificate old = PemText.certificates(directory.resolve("n1.pem")).get(0);
+        String key = Files.readString(directory.resolve("n1-key.pem"));
+        Files.setLastModifiedTime(directory.resolve("n1-key.pem"), FileTime.from(Instant.EPOCH));
 
         CommandRun renewal = new CommandRun().run("cert", "renew", file("n1.pem"), file("ca.pem"));
 
         assertThat(renewal.exitCode()).as(renewal.err()).isEqualTo(ExitCode.OK);
-        X509Certificate renewed = PemText.certificates(folder.resolve("n1.pem")).get(0);
+        X509Certificate renewed = PemText.certificates(directory.resolve("n1.pem")).get(0);
         assertThat(renewed.getSerialNumber()).isNotEqualTo(old.getSerialNumber());
         assertThat(renewed.getPublicKey()).isEqualTo(old.getPublicKey());
         assertThat(renewed.getSubjectAlternativeNames()).containsExactlyElementsOf(old.getSubjectAlternativeNames());
@@ -137,15 +137,15 @@ class CertCommandsTest {
         assertThat(renewed.getNotAfter().toInstant())
                 .isBetween(
                         Instant.now().plus(Duration.ofDays(364)), Instant.now().plus(Duration.ofDays(366)));
-        renewed.verify(PemText.certificates(folder.resolve("ca.pem")).get(0).getPublicKey());
-        assertThat(folder.resolve("n1-key.pem")).content().isEqualTo(key);
-        assertThat(Files.getLastModifiedTime(folder.resolve("n1-key.pem")).toInstant())
+        renewed.verify(PemText.certificates(directory.resolve("ca.pem")).get(0).getPublicKey());
+        assertThat(directory.resolve("n1-key.pem")).content().isEqualTo(key);
+        assertThat(Files.getLastModifiedTime(directory.resolve("n1-key.pem")).toInstant())
                 .isAfter(Instant.now().minus(Duration.ofHours(1)));
     }
 
     @Test
-    void showSaysWhoseTheyAreAndHowLongTheyLast() {
-        make();
+    void showPrintsSubjectsAndRemainingValidity() {
+        issueCertificates();
 
         CommandRun shown =
                 new CommandRun().run("cert", "show", file("ca.pem"), file("ca-key.pem"), file("n1.pem"), "-o", "json");
@@ -158,10 +158,10 @@ class CertCommandsTest {
     }
 
     @Test
-    void withoutAnAuthorityItSaysHowToMakeOne() {
+    void aMissingCaGetsAHintOnCreatingOne() {
         assertThat(run("cert", "client", "alice").err()).contains("there is no CA in", "store cert ca");
         assertThat(run("cert", "client", "a/b").exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run("cert", "node", "n1", "--address", "host:7400").err()).contains("without a port");
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
     }
 }

@@ -11,26 +11,26 @@ import picocli.CommandLine.Option;
 
 /** Base class of the commands that write a new certificate and its key. */
 @Command
-abstract class CertMaking extends OfflineCommand {
+abstract class CertIssueCommand extends OfflineCommand {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = ".",
             order = 2,
             description = "Directory of ca.pem and ca-key.pem, and of the new files. Default: the current directory.")
-    Path folder = Path.of(".");
+    Path directory = Path.of(".");
 
     @Option(names = "--force", order = 3, description = "Overwrite existing files.")
     boolean force;
 
-    CertMaking(Context context) {
+    CertIssueCommand(Context context) {
         super(context);
     }
 
     @Override
     protected final int run() throws IOException {
-        CertificateFolder files = new CertificateFolder(folder, force);
-        String name = make(files);
+        CertificateDirectory files = new CertificateDirectory(directory, force);
+        String name = issue(files);
         Path certificate = files.certificate(name).normalize();
         Path key = files.key(name).normalize();
         context.println(
@@ -46,5 +46,5 @@ abstract class CertMaking extends OfflineCommand {
     }
 
     /** Writes the files and returns their base name. */
-    abstract String make(CertificateFolder files) throws IOException;
+    abstract String issue(CertificateDirectory files) throws IOException;
 }

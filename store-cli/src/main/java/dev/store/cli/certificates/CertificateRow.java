@@ -14,13 +14,13 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** A row of the certificate table that the commands print. */
-record Shown(Path file, X509Certificate certificate) {
-    static final Columns<Shown> COLUMNS = new Columns<Shown>()
+record CertificateRow(Path file, X509Certificate certificate) {
+    static final Columns<CertificateRow> COLUMNS = new Columns<CertificateRow>()
             .text("FILE", "file", row -> row.file.toString())
             .text("SUBJECT", "subject", row -> row.certificate
                     .getSubjectX500Principal()
                     .getName())
-            .number("DAYS LEFT", "days_left", Shown::daysLeft)
+            .number("DAYS LEFT", "days_left", CertificateRow::daysLeft)
             .cell("NAMES", row -> row.names().isEmpty() ? "-" : String.join(", ", row.names()))
             .flexible()
             .field((json, row) -> {
@@ -31,7 +31,7 @@ record Shown(Path file, X509Certificate certificate) {
             .field((json, row) -> json.field("not_after_ms", row.notAfter().toEpochMilli()))
             .field((json, row) -> json.field(
                     "issuer", row.certificate.getIssuerX500Principal().getName()))
-            .text("SHA-256", "sha256", Shown::fingerprint);
+            .text("SHA-256", "sha256", CertificateRow::fingerprint);
 
     private Instant notAfter() {
         return certificate.getNotAfter().toInstant();

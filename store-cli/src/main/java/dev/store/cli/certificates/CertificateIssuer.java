@@ -38,31 +38,31 @@ import org.jspecify.annotations.Nullable;
  * Signs X.509 certificates according to RFC 5280. Only commands that issue certificates load this class, and with it
  * Bouncy Castle.
  */
-final class Issuer {
+final class CertificateIssuer {
     static final Duration YEAR = Duration.ofDays(365);
-    static final Duration LIFE_OF_AUTHORITY = Duration.ofDays(3650);
+    static final Duration CA_VALIDITY = Duration.ofDays(3650);
 
     /** Validity starts this much earlier, to allow for clock skew. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 127;
     /** The extensions that a renewal copies. The others are derived from the keys and names. */
-    private static final List<ASN1ObjectIdentifier> KEPT = List.of(
+    private static final List<ASN1ObjectIdentifier> COPIED_EXTENSIONS = List.of(
             Extension.basicConstraints,
             Extension.keyUsage,
             Extension.extendedKeyUsage,
             Extension.subjectAlternativeName);
 
-    private final @Nullable X509Certificate authority;
+    private final @Nullable X509Certificate ca;
     private final PrivateKey key;
 
     /**
      * Creates an issuer.
      *
-     * @param authority the CA certificate, or null to self-sign
+     * @param ca the CA certificate, or null to self-sign
      */
-    Issuer(@Nullable X509Certificate authority, PrivateKey key) {
-        this.authority = authority;
+    CertificateIssuer(@Nullable X509Certificate ca, PrivateKey key) {
+        this.ca = ca;
         this.key = key;
     }
 
@@ -78,37 +78,37 @@ final class Issuer {
     }
 
     /** Creates a self-signed CA certificate. */
-    X509Certificate authority(String name, PublicKey own) {
-        return sign(subject(name), own, LIFE_OF_AUTHORITY, to -> {
+    X509Certificate ca(String name, PublicKey publicKey) {
+        return sign(subject(name), publicKey, CA_VALIDITY, to -> {
             to.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             to.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
         });
     }
 
     /** Issues a certificate for server and client authentication, with the hosts as subject alternative names. */
-    X509Certificate node(String name, List<String> hosts, PublicKey own) {
+    X509Certificate node(String name, List<String> hosts, PublicKey publicKey) {
         GeneralName[] names = hosts.stream()
                 .map(host -> new GeneralName(isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);
-        return sign(subject(name), own, YEAR, to -> {
+        return sign(subject(name), publicKey, YEAR, to -> {
             leaf(to, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
             to.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
         });
     }
 
     /** Issues a certificate for client authentication. */
-    X509Certificate client(String name, PublicKey own) {
-        return sign(subject(name), own, YEAR, to -> leaf(to, KeyPurposeId.id_kp_clientAuth));
+    X509Certificate client(String name, PublicKey publicKey) {
+        return sign(subject(name), publicKey, YEAR, to -> leaf(to, KeyPurposeId.id_kp_clientAuth));
     }
 
     /** Reissues a certificate for its original validity period. */
     X509Certificate renew(X509Certificate old) {
-        Duration life = Duration.between(
+        Duration validity = Duration.between(
                         old.getNotBefore().toInstant(), old.getNotAfter().toInstant())
                 .minus(BACKDATED);
-        return sign(X500Name.getInstance(old.getSubjectX500Principal().getEncoded()), old.getPublicKey(), life, to -> {
+        return sign(X500Name.getInstance(old.getSubjectX500Principal().getEncoded()), old.getPublicKey(), validity, to -> {
             JcaX509CertificateHolder holder = new JcaX509CertificateHolder(old);
-            for (ASN1ObjectIdentifier each : KEPT) {
+            for (ASN1ObjectIdentifier each : COPIED_EXTENSIONS) {
                 Extension extension = holder.getExtension(each);
                 if (extension != null) {
                     to.addExtension(extension);
@@ -137,26 +137,26 @@ final class Issuer {
     }
 
     @SuppressWarnings("JavaUtilDate") // Bouncy Castle's API requires Date.
-    private X509Certificate sign(X500Name subject, PublicKey own, Duration life, Extensions extensions) {
+    private X509Certificate sign(X500Name subject, PublicKey publicKey, Duration validity, Extensions extensions) {
         Instant now = Instant.now();
-        X500Name issuer = authority == null
+        X500Name issuer = ca == null
                 ? subject
-                : X500Name.getInstance(authority.getSubjectX500Principal().getEncoded());
+                : X500Name.getInstance(ca.getSubjectX500Principal().getEncoded());
         try {
             X509v3CertificateBuilder certificate = new JcaX509v3CertificateBuilder(
                     issuer,
                     new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE),
                     Date.from(now.minus(BACKDATED)),
-                    Date.from(now.plus(life)),
+                    Date.from(now.plus(validity)),
                     subject,
-                    own);
+                    publicKey);
             extensions.add(certificate);
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
-            certificate.addExtension(Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(own));
+            certificate.addExtension(Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(publicKey));
             certificate.addExtension(
                     Extension.authorityKeyIdentifier,
                     false,
-                    ids.createAuthorityKeyIdentifier(authority == null ? own : authority.getPublicKey()));
+                    ids.createAuthorityKeyIdentifier(ca == null ? publicKey : ca.getPublicKey()));
             String algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
             return new JcaX509CertificateConverter()
                     .getCertificate(certificate.build(new JcaContentSignerBuilder(algorithm).build(key)));

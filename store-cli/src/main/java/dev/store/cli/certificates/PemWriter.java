@@ -12,10 +12,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 
 /** Writes PEM files atomically. */
-final class Pem {
+final class PemWriter {
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-    private Pem() {}
+    private PemWriter() {}
 
     static String block(String label, byte[] content) {
         return "-----BEGIN " + label + "-----\n" + LINES.encodeToString(content) + "\n-----END " + label + "-----\n";
@@ -43,17 +43,17 @@ final class Pem {
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null) {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null) {
             throw new IOException(file + ": not a valid file path");
         }
         Path part;
         try {
             FileAttribute<?> mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
-            part = Files.createTempFile(folder, file.getFileName().toString(), ".part", mode);
+            part = Files.createTempFile(directory, file.getFileName().toString(), ".part", mode);
         } catch (UnsupportedOperationException e) {
             // The file system has no POSIX permissions, so the directory must protect the file.
-            part = Files.createTempFile(folder, file.getFileName().toString(), ".part");
+            part = Files.createTempFile(directory, file.getFileName().toString(), ".part");
         }
         try {
             Files.writeString(part, text, StandardCharsets.US_ASCII);

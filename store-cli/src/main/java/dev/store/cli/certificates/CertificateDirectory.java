@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** A directory that holds a CA and the certificates that it has issued, each as NAME.pem and NAME-key.pem. */
-public final class CertificateFolder {
+public final class CertificateDirectory {
     private static final String CA = "ca";
 
-    private final Path folder;
+    private final Path directory;
     private final boolean force;
 
     /**
@@ -31,31 +31,31 @@ public final class CertificateFolder {
      *
      * @param force whether existing files may be overwritten
      */
-    public CertificateFolder(Path folder, boolean force) {
-        this.folder = folder;
+    public CertificateDirectory(Path directory, boolean force) {
+        this.directory = directory;
         this.force = force;
     }
 
     /** Returns the certificate file for this name. */
     public Path certificate(String name) {
-        return folder.resolve(name + ".pem");
+        return directory.resolve(name + ".pem");
     }
 
     /** Returns the private key file for this name. */
     public Path key(String name) {
-        return folder.resolve(name + "-key.pem");
+        return directory.resolve(name + "-key.pem");
     }
 
     /** Returns the file of the CA certificate, which all nodes and clients need. */
-    public Path authority() {
+    public Path caCertificate() {
         return certificate(CA);
     }
 
     /** Creates the CA. */
-    public void makeAuthority(String subject) throws IOException {
-        Files.createDirectories(folder);
-        KeyPair pair = Issuer.newKey();
-        write(CA, pair.getPrivate(), new Issuer(null, pair.getPrivate()).authority(subject, pair.getPublic()));
+    public void createCa(String subject) throws IOException {
+        Files.createDirectories(directory);
+        KeyPair pair = CertificateIssuer.newKey();
+        write(CA, pair.getPrivate(), new CertificateIssuer(null, pair.getPrivate()).ca(subject, pair.getPublic()));
     }
 
     /**
@@ -63,12 +63,12 @@ public final class CertificateFolder {
      *
      * @param hosts the host names and IP addresses at which the node is reached
      */
-    public void makeNode(String name, List<String> hosts) throws IOException {
+    public void issueNode(String name, List<String> hosts) throws IOException {
         Set<String> names = new LinkedHashSet<>();
         names.add(name + ".member.store");
         names.addAll(hosts);
         names.addAll(List.of("localhost", "127.0.0.1", "::1"));
-        make(name, own -> issuer().node(name, new ArrayList<>(names), own));
+        issue(name, own -> issuer().node(name, new ArrayList<>(names), own));
     }
 
     /**
@@ -76,32 +76,32 @@ public final class CertificateFolder {
      *
      * @param hosts the host names and IP addresses at which the service is reached
      */
-    void makeService(String name, List<String> hosts) throws IOException {
+    void issueService(String name, List<String> hosts) throws IOException {
         Set<String> names = new LinkedHashSet<>();
         names.add(name);
         names.addAll(hosts);
-        make(name, own -> issuer().node(name, new ArrayList<>(names), own));
+        issue(name, own -> issuer().node(name, new ArrayList<>(names), own));
     }
 
     /** Issues a client certificate for a user. */
-    void makeClient(String user) throws IOException {
-        make(user, own -> issuer().client(user, own));
+    void issueClient(String user) throws IOException {
+        issue(user, own -> issuer().client(user, own));
     }
 
-    private void make(String name, Function<PublicKey, X509Certificate> signing) throws IOException {
+    private void issue(String name, Function<PublicKey, X509Certificate> signing) throws IOException {
         if (name.equals(CA)) {
             throw new IllegalArgumentException(
                     "NAME: \"ca\" (expected: another name; this one is reserved for the CA)");
         }
-        KeyPair pair = Issuer.newKey();
+        KeyPair pair = CertificateIssuer.newKey();
         write(name, pair.getPrivate(), signing.apply(pair.getPublic()));
     }
 
     private void write(String name, PrivateKey key, X509Certificate certificate) throws IOException {
-        Pem.requireNew(key(name), force);
-        Pem.requireNew(certificate(name), force);
-        Pem.writeSecret(key(name), Pem.block("PRIVATE KEY", key.getEncoded()));
-        Pem.write(certificate(name), text(certificate));
+        PemWriter.requireNew(key(name), force);
+        PemWriter.requireNew(certificate(name), force);
+        PemWriter.writeSecret(key(name), PemWriter.block("PRIVATE KEY", key.getEncoded()));
+        PemWriter.write(certificate(name), text(certificate));
     }
 
     /** Renews a certificate for its original validity period. The key is kept, so certificate and key always match. */
@@ -111,18 +111,18 @@ public final class CertificateFolder {
         X509Certificate renewed;
         Path own = Path.of(file.toString().replaceFirst("\\.pem$", "-key.pem"));
         if (old.getIssuerX500Principal().equals(old.getSubjectX500Principal())) {
-            renewed = new Issuer(null, PemText.key(own, old)).renew(old);
+            renewed = new CertificateIssuer(null, PemText.key(own, old)).renew(old);
         } else {
-            X509Certificate authority = PemText.certificates(authority()).get(0);
-            if (!old.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+            X509Certificate caCertificate = PemText.certificates(caCertificate()).get(0);
+            if (!old.getIssuerX500Principal().equals(caCertificate.getSubjectX500Principal())) {
                 throw new IllegalArgumentException(file + ": signed by " + old.getIssuerX500Principal() + " (expected: "
-                        + authority.getSubjectX500Principal() + ", the CA " + authority() + ")");
+                        + caCertificate.getSubjectX500Principal() + ", the CA " + caCertificate() + ")");
             }
             renewed = issuer().renew(old);
         }
-        Pem.write(file, text(renewed));
+        PemWriter.write(file, text(renewed));
         // grpc-java reloads a certificate only if the key file and the CA file have changed as well.
-        for (Path beside : List.of(own, authority())) {
+        for (Path beside : List.of(own, caCertificate())) {
             if (Files.exists(beside)) {
                 Files.setLastModifiedTime(beside, FileTime.from(Instant.now()));
             }
@@ -130,21 +130,21 @@ public final class CertificateFolder {
         return renewed;
     }
 
-    private Issuer issuer() {
-        if (!Files.exists(authority())) {
+    private CertificateIssuer issuer() {
+        if (!Files.exists(caCertificate())) {
             throw new LocalFailure(
                     "NO_AUTHORITY",
-                    "there is no CA in " + folder.toAbsolutePath().normalize(),
+                    "there is no CA in " + directory.toAbsolutePath().normalize(),
                     "Create one with `store cert ca`, or specify its directory with --dir.",
                     ExitCode.NO);
         }
-        X509Certificate authority = PemText.certificates(authority()).get(0);
-        return new Issuer(authority, PemText.key(key(CA), authority));
+        X509Certificate caCertificate = PemText.certificates(caCertificate()).get(0);
+        return new CertificateIssuer(caCertificate, PemText.key(key(CA), caCertificate));
     }
 
     private static String text(X509Certificate certificate) {
         try {
-            return Pem.block("CERTIFICATE", certificate.getEncoded());
+            return PemWriter.block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("cannot encode a certificate that was just signed", e);
         }
