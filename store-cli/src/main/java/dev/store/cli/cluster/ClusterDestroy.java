@@ -24,32 +24,32 @@ final class ClusterDestroy extends LocalCommand {
     }
 
     @Override
-    int run(Screen screen) throws IOException {
+    int run(TerminalProgress progress) throws IOException {
         LocalCluster cluster = local.cluster(context.environment());
         if (!yes && !confirmed(cluster)) {
             context.err().println("store: nothing was deleted; enter y to confirm, or pass --yes");
             return ExitCode.NO;
         }
         cluster.destroy();
-        if (cluster.plan().secure()) {
-            LocalContext.forget(cluster.plan().folder(), context.environment());
+        if (cluster.layout().secure()) {
+            LocalContext.remove(cluster.layout().directory(), context.environment());
         }
         if (local.json()) {
             context.println(new Json()
                     .object()
-                    .field("destroyed", cluster.plan().folder().toString())
+                    .field("destroyed", cluster.layout().directory().toString())
                     .endObject()
                     .take());
         } else {
-            context.println("deleted " + cluster.plan().folder());
+            context.println("deleted " + cluster.layout().directory());
         }
         return ExitCode.OK;
     }
 
     private boolean confirmed(LocalCluster cluster) throws IOException {
         context.err()
-                .print("Kill " + cluster.plan().size() + " nodes and delete all data in "
-                        + cluster.plan().folder() + "? [y/N] ");
+                .print("Kill " + cluster.layout().size() + " nodes and delete all data in "
+                        + cluster.layout().directory() + "? [y/N] ");
         context.err().flush();
         String line = new BufferedReader(new InputStreamReader(context.in(), StandardCharsets.UTF_8)).readLine();
         return line != null

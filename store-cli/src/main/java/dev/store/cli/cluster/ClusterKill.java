@@ -21,10 +21,10 @@ final class ClusterKill extends LocalCommand {
     }
 
     @Override
-    int run(Screen screen) throws IOException {
+    int run(TerminalProgress progress) throws IOException {
         LocalCluster cluster = local.cluster(context.environment());
         boolean killed = cluster.kill(number);
-        String name = cluster.plan().node(number).name();
+        String name = cluster.layout().node(number).name();
         if (local.json()) {
             context.println(new Json()
                     .object()

@@ -28,13 +28,13 @@ final class ClusterRestart extends LocalCommand {
     }
 
     @Override
-    int run(Screen screen) throws IOException {
+    int run(TerminalProgress progress) throws IOException {
         LocalCluster cluster = local.cluster(context.environment());
-        cluster.restart(number, Durations.parseMillis("--wait", wait), screen);
+        cluster.restart(number, Durations.parseMillis("--wait", wait), progress);
         if (local.json()) {
             context.println(new Json()
                     .object()
-                    .field("restarted", cluster.plan().node(number).name())
+                    .field("restarted", cluster.layout().node(number).name())
                     .endObject()
                     .take());
         }

@@ -64,21 +64,21 @@ final class ClusterStart extends LocalCommand {
     }
 
     @Override
-    int run(Screen screen) throws IOException {
-        Path folder = local.folder(context.environment());
-        Plan plan = plan(folder);
-        LocalCluster cluster = new LocalCluster(plan, LocalOptions.launcher(context.environment()));
-        screen.waiting("starting " + plan.size() + " nodes in " + folder);
-        cluster.start(Durations.parseMillis("--wait", wait), screen);
-        screen.clear();
-        String known =
-                plan.secure() ? LocalContext.use(plan, new LocalSecurity(plan.folder()), context.environment()) : "";
+    int run(TerminalProgress progress) throws IOException {
+        Path directory = local.directory(context.environment());
+        ClusterLayout layout = layout(directory);
+        LocalCluster cluster = new LocalCluster(layout, LocalOptions.launcher(context.environment()));
+        progress.status("starting " + layout.size() + " nodes in " + directory);
+        cluster.start(Durations.parseMillis("--wait", wait), progress);
+        progress.clear();
+        String contextName =
+                layout.secure() ? LocalContext.use(layout, new LocalSecurity(layout.directory()), context.environment()) : "";
         if (local.json()) {
             Json document = new Json()
                     .object()
-                    .field("folder", folder.toString())
-                    .field("endpoints", plan.endpointText())
-                    .field("context", known)
+                    .field("folder", directory.toString())
+                    .field("endpoints", layout.endpointText())
+                    .field("context", contextName)
                     .array("nodes");
             for (NodeState state : cluster.states()) {
                 LocalNode node = state.node();
@@ -91,54 +91,54 @@ final class ClusterStart extends LocalCommand {
             }
             context.println(document.endArray().endObject().take());
         } else {
-            next(plan, known);
+            printNextSteps(layout, contextName);
         }
         return ExitCode.OK;
     }
 
     /** Returns the layout to start. A layout saved in the directory is reused, and the options must agree with it. */
-    private Plan plan(Path folder) {
-        Optional<Plan> kept = Plan.read(folder);
-        if (kept.isEmpty()) {
-            return new Plan(
-                    folder,
+    private ClusterLayout layout(Path directory) {
+        Optional<ClusterLayout> saved = ClusterLayout.read(directory);
+        if (saved.isEmpty()) {
+            return new ClusterLayout(
+                    directory,
                     nodes == null ? NODES_DEFAULT : nodes,
                     basePort == null ? BASE_PORT_DEFAULT : basePort,
                     secure);
         }
-        Plan plan = kept.get();
-        boolean other = (nodes != null && nodes != plan.size()) || (basePort != null && basePort != plan.basePort());
+        ClusterLayout layout = saved.get();
+        boolean other = (nodes != null && nodes != layout.size()) || (basePort != null && basePort != layout.basePort());
         if (other) {
             throw new LocalFailure(
                     "OTHER_PLAN",
-                    "the cluster in " + folder + " has " + plan.size() + " nodes from port " + plan.basePort()
+                    "the cluster in " + directory + " has " + layout.size() + " nodes from port " + layout.basePort()
                             + ", which differs from the options",
                     "Start it without --nodes and --base-port, delete it with `store cluster destroy`,"
                             + " or choose another directory with --dir.",
                     ExitCode.CONFLICT);
         }
-        if (secure && !plan.secure()) {
+        if (secure && !layout.secure()) {
             throw new LocalFailure(
                     "OTHER_PLAN",
-                    "the cluster in " + folder + " was started without --secure",
+                    "the cluster in " + directory + " was started without --secure",
                     "Delete it with `store cluster destroy`, or choose another directory with --dir.",
                     ExitCode.CONFLICT);
         }
-        return plan;
+        return layout;
     }
 
-    private void next(Plan plan, String known) throws IOException {
-        boolean standard = plan.basePort() == BASE_PORT_DEFAULT && plan.size() <= NODES_DEFAULT;
-        context.println("endpoints " + plan.endpointText());
-        context.println("directory " + plan.folder());
-        if (plan.secure()) {
-            context.println("context   " + known + ", as administrator");
+    private void printNextSteps(ClusterLayout layout, String contextName) throws IOException {
+        boolean standard = layout.basePort() == BASE_PORT_DEFAULT && layout.size() <= NODES_DEFAULT;
+        context.println("endpoints " + layout.endpointText());
+        context.println("directory " + layout.directory());
+        if (layout.secure()) {
+            context.println("context   " + contextName + ", as administrator");
         }
         context.println("");
-        String store = Launcher.typed(context.environment(), Path.of("").toAbsolutePath());
+        String store = Launcher.invocation(context.environment(), Path.of("").toAbsolutePath());
         context.println("Try next:");
-        if (!standard && !plan.secure()) {
-            context.println("  export STORE_ENDPOINTS=" + plan.endpointText());
+        if (!standard && !layout.secure()) {
+            context.println("  export STORE_ENDPOINTS=" + layout.endpointText());
         }
         context.println("  " + store + " put greeting hello");
         context.println("  " + store + " get greeting");

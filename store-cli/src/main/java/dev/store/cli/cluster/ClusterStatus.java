@@ -22,24 +22,24 @@ final class ClusterStatus extends LocalCommand {
     }
 
     @Override
-    int run(Screen screen) throws IOException {
+    int run(TerminalProgress progress) throws IOException {
         LocalCluster cluster = local.cluster(context.environment());
         List<NodeState> states = cluster.states();
         long committed = 0;
-        boolean led = false;
+        boolean hasLeader = false;
         for (NodeState state : states) {
             StatusResponse status = state.status();
             if (status != null) {
                 committed = Math.max(committed, status.getLog().getCommittedIndex());
             }
-            led |= state.led();
+            hasLeader |= state.hasLeader();
         }
         Listing<NodeState> nodes = new Listing<>(context, local.json(), "nodes", columns(committed));
         nodes.add(states);
         nodes.print(
                 "no nodes",
-                document -> document.field("folder", cluster.plan().folder().toString()));
-        return led ? ExitCode.OK : ExitCode.UNAVAILABLE;
+                document -> document.field("folder", cluster.layout().directory().toString()));
+        return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
     private static Columns<NodeState> columns(long committed) {
@@ -48,35 +48,35 @@ final class ClusterStatus extends LocalCommand {
                 .number("PID", "pid", NodeState::pid)
                 .onlyIf(state -> state.pid() != 0)
                 .text("ROLE", "role", ClusterStatus::role)
-                .field((json, state) -> json.field("answers", state.status() != null || state.serves()))
-                .number("REVISION", "revision", state -> said(state).getHeader().getRevision())
+                .field((json, state) -> json.field("answers", state.status() != null || state.serving()))
+                .number("REVISION", "revision", state -> statusOrDefault(state).getHeader().getRevision())
                 .onlyIf(state -> state.status() != null)
                 .number(
                         "LAG",
                         "lag_entries",
                         state -> state.status() == null
                                 ? 0
-                                : committed - said(state).getLog().getAppliedIndex())
+                                : committed - statusOrDefault(state).getLog().getAppliedIndex())
                 .onlyIf(state -> state.status() != null)
                 .text("ENDPOINT", "endpoint", state -> state.node().endpoint().toString())
                 .field((json, state) -> json.field("log", state.node().log().toString()))
                 .cell(
                         "NOTE",
-                        state -> state.serves()
+                        state -> state.serving()
                                 ? "serving; for details, run `store status` as an authorized user"
-                                : String.join("; ", said(state).getProblemsList()))
+                                : String.join("; ", statusOrDefault(state).getProblemsList()))
                 .flexible();
     }
 
-    private static StatusResponse said(NodeState state) {
+    private static StatusResponse statusOrDefault(NodeState state) {
         StatusResponse status = state.status();
         return status == null ? StatusResponse.getDefaultInstance() : status;
     }
 
     private static String role(NodeState state) {
         if (state.status() == null) {
-            return state.pid() == 0 ? "stopped" : state.serves() ? "unknown" : "silent";
+            return state.pid() == 0 ? "stopped" : state.serving() ? "unknown" : "silent";
         }
-        return Roles.name(said(state).getRole());
+        return Roles.name(statusOrDefault(state).getRole());
     }
 }

@@ -14,9 +14,9 @@ final class ClusterStop extends LocalCommand {
     }
 
     @Override
-    int run(Screen screen) throws IOException {
-        int stopped = local.cluster(context.environment()).stop(screen);
-        screen.clear();
+    int run(TerminalProgress progress) throws IOException {
+        int stopped = local.cluster(context.environment()).stop(progress);
+        progress.clear();
         if (local.json()) {
             context.println(
                     new Json().object().field("stopped", stopped).endObject().take());

@@ -12,14 +12,14 @@ final class Launcher {
     private Launcher() {}
 
     /** Returns {@code store} if it is on the PATH, and otherwise the launcher's path from the working directory. */
-    static String typed(Map<String, String> environment, Path here) {
+    static String invocation(Map<String, String> environment, Path here) {
         String launcher = environment.getOrDefault("STORE_LAUNCHER", "");
         if (launcher.isBlank()) {
             return NAME;
         }
         Path file = Path.of(launcher);
-        for (String folder : environment.getOrDefault("PATH", "").split(":", -1)) {
-            if (!folder.isBlank() && same(Path.of(folder, NAME), file)) {
+        for (String directory : environment.getOrDefault("PATH", "").split(":", -1)) {
+            if (!directory.isBlank() && same(Path.of(directory, NAME), file)) {
                 return NAME;
             }
         }

@@ -20,7 +20,7 @@ final class LocalCluster {
     private static final long KILL_MILLIS = 10_000;
     private static final long POLL_MILLIS = 100;
 
-    private final Plan plan;
+    private final ClusterLayout layout;
     private final List<String> launcher;
 
     /**
@@ -28,33 +28,33 @@ final class LocalCluster {
      *
      * @param launcher the command that starts a server
      */
-    LocalCluster(Plan plan, List<String> launcher) {
-        this.plan = plan;
+    LocalCluster(ClusterLayout layout, List<String> launcher) {
+        this.layout = layout;
         this.launcher = List.copyOf(launcher);
     }
 
     /** Opens the cluster that is saved in a directory. */
-    static LocalCluster existing(Path folder, List<String> launcher) {
-        Plan plan = Plan.read(folder)
+    static LocalCluster existing(Path directory, List<String> launcher) {
+        ClusterLayout layout = ClusterLayout.read(directory)
                 .orElseThrow(() -> new LocalFailure(
                         "NO_CLUSTER",
-                        "there is no cluster in " + folder,
+                        "there is no cluster in " + directory,
                         "Start one with `store cluster start`, or specify its directory with --dir.",
                         ExitCode.NO));
-        return new LocalCluster(plan, launcher);
+        return new LocalCluster(layout, launcher);
     }
 
     /** Returns the cluster's layout. */
-    Plan plan() {
-        return plan;
+    ClusterLayout layout() {
+        return layout;
     }
 
     /** Starts the nodes that are not running, and waits until all of them know a leader. */
     void start(long timeoutMillis, Progress progress) throws IOException {
-        Folder.requireUsable(plan.folder());
-        try (FileChannel lock = Folder.lock(plan.folder())) {
+        ClusterDirectory.requireUsable(layout.directory());
+        try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
             List<LocalNode> absent = new ArrayList<>();
-            for (LocalNode node : plan.nodes()) {
+            for (LocalNode node : layout.nodes()) {
                 if (process(node).running().isEmpty()) {
                     absent.add(node);
                 }
@@ -62,7 +62,7 @@ final class LocalCluster {
             if (absent.isEmpty()) {
                 throw new LocalFailure(
                         "ALREADY_RUNS",
-                        "the cluster in " + plan.folder() + " is already running",
+                        "the cluster in " + layout.directory() + " is already running",
                         "`store cluster status` shows it. To start a second cluster, pass both --dir and"
                                 + " --base-port.",
                         ExitCode.CONFLICT);
@@ -71,19 +71,19 @@ final class LocalCluster {
             for (LocalNode node : absent) {
                 PortCheck.requireFree(node);
             }
-            if (Plan.read(plan.folder()).isEmpty()) {
-                plan.write();
+            if (ClusterLayout.read(layout.directory()).isEmpty()) {
+                layout.write();
             }
             for (LocalNode node : absent) {
                 start(node, progress);
             }
             awaitLeader(absent, timeoutMillis, progress);
-            if (plan.secure()) {
-                progress.waiting("enabling access control");
-                new LocalSecurity(plan.folder()).enforce(plan);
+            if (layout.secure()) {
+                progress.status("enabling access control");
+                new LocalSecurity(layout.directory()).enforce(layout);
             }
         } catch (FileSystemException e) {
-            throw Folder.unusable(plan.folder(), e);
+            throw ClusterDirectory.unusable(layout.directory(), e);
         }
     }
 
@@ -94,41 +94,41 @@ final class LocalCluster {
 
     private void awaitLeader(List<LocalNode> started, long timeoutMillis, Progress progress) {
         long begin = System.nanoTime();
-        Credentials approach = plan.approach();
+        Credentials credentials = layout.credentials();
         while (true) {
             List<NodeState> states = new ArrayList<>();
-            boolean led = true;
+            boolean allHaveLeader = true;
             for (LocalNode node : started) {
-                NodeState state = NodeState.of(node, approach);
+                NodeState state = NodeState.of(node, credentials);
                 states.add(state);
-                led &= state.led();
+                allHaveLeader &= state.hasLeader();
                 if (state.pid() == 0) {
-                    throw ended(node);
+                    throw exitedDuringStartup(node);
                 }
             }
             long millis = (System.nanoTime() - begin) / 1_000_000;
-            if (led) {
+            if (allHaveLeader) {
                 progress.line("ready after " + millis / 1000 + "." + millis / 100 % 10 + " s");
                 return;
             }
-            StringBuilder words = new StringBuilder();
+            StringBuilder summary = new StringBuilder();
             for (NodeState state : states) {
-                words.append(words.isEmpty() ? "" : ", ").append(state.words());
+                summary.append(summary.isEmpty() ? "" : ", ").append(state.describe());
             }
             if (millis > timeoutMillis) {
                 throw new LocalFailure(
                         "NOT_READY",
-                        "the cluster has no leader after " + millis / 1000 + " s: " + words,
-                        "The nodes keep trying. Their logs are in " + plan.folder()
+                        "the cluster has no leader after " + millis / 1000 + " s: " + summary,
+                        "The nodes keep trying. Their logs are in " + layout.directory()
                                 + "/node*/store.log; `store cluster stop` stops them.",
                         ExitCode.UNAVAILABLE);
             }
-            progress.waiting(millis / 1000 + " s: " + words);
+            progress.status(millis / 1000 + " s: " + summary);
             sleep();
         }
     }
 
-    private LocalFailure ended(LocalNode node) {
+    private LocalFailure exitedDuringStartup(LocalNode node) {
         return new LocalFailure(
                 "NODE_ENDED",
                 node.name() + " exited during startup. Last lines of its log " + node.log() + ":"
@@ -139,16 +139,16 @@ final class LocalCluster {
 
     /** Returns the state of each node. */
     List<NodeState> states() {
-        Credentials approach = plan.approach();
-        return plan.nodes().stream().map(node -> NodeState.of(node, approach)).toList();
+        Credentials credentials = layout.credentials();
+        return layout.nodes().stream().map(node -> NodeState.of(node, credentials)).toList();
     }
 
     /** Stops the nodes gracefully, one after another, and returns how many were running. */
     int stop(Progress progress) throws IOException {
-        try (FileChannel lock = Folder.lock(plan.folder())) {
+        try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
             int stopped = 0;
-            for (LocalNode node : plan.nodes()) {
-                progress.waiting("stopping " + node.name());
+            for (LocalNode node : layout.nodes()) {
+                progress.status("stopping " + node.name());
                 if (process(node).stop(STOP_MILLIS)) {
                     stopped++;
                     progress.line(node.name() + " stopped");
@@ -160,9 +160,9 @@ final class LocalCluster {
 
     /** Stops a node if it is running, and starts it again. */
     void restart(int number, long timeoutMillis, Progress progress) throws IOException {
-        LocalNode node = plan.node(number);
-        try (FileChannel lock = Folder.lock(plan.folder())) {
-            progress.waiting("stopping " + node.name());
+        LocalNode node = layout.node(number);
+        try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
+            progress.status("stopping " + node.name());
             if (process(node).stop(STOP_MILLIS)) {
                 progress.line(node.name() + " stopped");
             }
@@ -174,30 +174,30 @@ final class LocalCluster {
 
     /** Kills a node with SIGKILL. Returns false if it was not running. */
     boolean kill(int number) throws IOException {
-        LocalNode node = plan.node(number);
-        try (FileChannel lock = Folder.lock(plan.folder())) {
+        LocalNode node = layout.node(number);
+        try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
             return process(node).kill(KILL_MILLIS);
         }
     }
 
     /** Kills all nodes and deletes their data. */
     void destroy() throws IOException {
-        try (FileChannel lock = Folder.lock(plan.folder())) {
-            for (LocalNode node : plan.nodes()) {
+        try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
+            for (LocalNode node : layout.nodes()) {
                 process(node).kill(KILL_MILLIS);
             }
-            for (LocalNode node : plan.nodes()) {
-                Folder.delete(node.folder());
+            for (LocalNode node : layout.nodes()) {
+                ClusterDirectory.delete(node.directory());
             }
-            if (plan.secure()) {
-                new LocalSecurity(plan.folder()).delete();
+            if (layout.secure()) {
+                new LocalSecurity(layout.directory()).delete();
             }
-            Files.deleteIfExists(plan.folder().resolve("cluster.properties"));
-            Files.deleteIfExists(plan.folder().resolve("lock"));
+            Files.deleteIfExists(layout.directory().resolve("cluster.properties"));
+            Files.deleteIfExists(layout.directory().resolve("lock"));
         }
         // Keep the directory if it contains other files.
         try {
-            Files.deleteIfExists(plan.folder());
+            Files.deleteIfExists(layout.directory());
         } catch (DirectoryNotEmptyException e) {
             return;
         }

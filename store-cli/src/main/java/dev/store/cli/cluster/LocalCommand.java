@@ -25,17 +25,17 @@ abstract class LocalCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         return Guard.run(context, local.json(), () -> {
-            Screen screen = new Screen(context);
+            TerminalProgress progress = new TerminalProgress(context);
             try {
-                return run(screen);
+                return run(progress);
             } catch (AccessDeniedException e) {
-                throw Folder.unusable(local.folder(context.environment()), e);
+                throw ClusterDirectory.unusable(local.directory(context.environment()), e);
             } finally {
-                screen.clear();
+                progress.clear();
             }
         });
     }
 
     /** Runs the command and returns its exit code. */
-    abstract int run(Screen screen) throws IOException;
+    abstract int run(TerminalProgress progress) throws IOException;
 }

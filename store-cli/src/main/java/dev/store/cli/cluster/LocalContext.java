@@ -14,36 +14,36 @@ final class LocalContext {
     private LocalContext() {}
 
     /** Saves the context, makes it current and returns its name. */
-    static String use(Plan plan, LocalSecurity security, Map<String, String> environment) throws IOException {
+    static String use(ClusterLayout layout, LocalSecurity security, Map<String, String> environment) throws IOException {
         KnownFile file = KnownFile.of(environment);
-        KnownClusters known = file.read();
+        KnownClusters contexts = file.read();
         String name = NAME;
-        for (int number = 2; known.all().containsKey(name) && !isOf(known.named(name), plan.folder()); number++) {
+        for (int number = 2; contexts.all().containsKey(name) && !belongsTo(contexts.named(name), layout.directory()); number++) {
             name = NAME + "-" + number;
         }
         KnownCluster cluster = KnownCluster.unknown()
-                .with(KnownCluster.ENDPOINTS, plan.endpointText())
-                .with(KnownCluster.CA, security.authority().toString())
+                .with(KnownCluster.ENDPOINTS, layout.endpointText())
+                .with(KnownCluster.CA, security.caCertificate().toString())
                 .with(KnownCluster.TOKEN, "@" + security.token());
-        file.write(known.with(name, cluster).using(name));
+        file.write(contexts.with(name, cluster).using(name));
         return name;
     }
 
     /** Removes the contexts of a deleted cluster, whose certificate and token files no longer exist. */
-    static void forget(Path folder, Map<String, String> environment) throws IOException {
+    static void remove(Path directory, Map<String, String> environment) throws IOException {
         KnownFile file = KnownFile.of(environment);
-        KnownClusters known = file.read();
-        KnownClusters left = known;
-        for (Map.Entry<String, KnownCluster> each : known.all().entrySet()) {
-            left = isOf(each.getValue(), folder) ? left.without(each.getKey()) : left;
+        KnownClusters contexts = file.read();
+        KnownClusters left = contexts;
+        for (Map.Entry<String, KnownCluster> each : contexts.all().entrySet()) {
+            left = belongsTo(each.getValue(), directory) ? left.without(each.getKey()) : left;
         }
-        if (left.all().size() < known.all().size()) {
+        if (left.all().size() < contexts.all().size()) {
             file.write(left);
         }
     }
 
-    private static boolean isOf(KnownCluster cluster, Path folder) {
-        String authority = cluster.get(KnownCluster.CA);
-        return !authority.isEmpty() && Path.of(authority).startsWith(LocalSecurity.certificates(folder));
+    private static boolean belongsTo(KnownCluster cluster, Path directory) {
+        String caFile = cluster.get(KnownCluster.CA);
+        return !caFile.isEmpty() && Path.of(caFile).startsWith(LocalSecurity.certificates(directory));
     }
 }

@@ -7,10 +7,10 @@ import java.nio.file.Path;
  * The name, ports and files of one node of a local cluster.
  *
  * @param number the node number, from 1
- * @param folder the node's directory
+ * @param directory the node's directory
  * @param clientPort the first of the node's ports
  */
-record LocalNode(int number, Path folder, int clientPort) {
+record LocalNode(int number, Path directory, int clientPort) {
     /** The distance between the ports of consecutive nodes. docs/reference/cli.md lists the ports. */
     static final int PORTS_PER_NODE = 10;
 
@@ -32,19 +32,19 @@ record LocalNode(int number, Path folder, int clientPort) {
     }
 
     Path config() {
-        return folder.resolve("store.yaml");
+        return directory.resolve("store.yaml");
     }
 
     Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 
     /** Returns the file that receives the process's output. */
     Path log() {
-        return folder.resolve("store.log");
+        return directory.resolve("store.log");
     }
 
     Path pidFile() {
-        return folder.resolve("pid");
+        return directory.resolve("pid");
     }
 }

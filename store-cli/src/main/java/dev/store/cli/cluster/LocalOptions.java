@@ -34,12 +34,12 @@ final class LocalOptions {
         return output == Format.json;
     }
 
-    Path folder(Map<String, String> environment) {
-        return Folder.of(dir, environment);
+    Path directory(Map<String, String> environment) {
+        return ClusterDirectory.of(dir, environment);
     }
 
     LocalCluster cluster(Map<String, String> environment) {
-        return LocalCluster.existing(folder(environment), launcher(environment));
+        return LocalCluster.existing(directory(environment), launcher(environment));
     }
 
     /** Returns the command that starts a server. bin/store passes its own path in STORE_LAUNCHER. */

@@ -26,38 +26,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalSecurity {
     private static final String ADMINISTRATOR = "administrator";
-    private static final long PATIENCE_MILLIS = 30_000;
+    private static final long TIMEOUT_MILLIS = 30_000;
 
-    private final Path folder;
+    private final Path directory;
     private final CertificateDirectory certificates;
 
-    LocalSecurity(Path clusterFolder) {
-        this.folder = clusterFolder;
-        this.certificates = new CertificateDirectory(certificates(clusterFolder), true);
+    LocalSecurity(Path clusterDirectory) {
+        this.directory = clusterDirectory;
+        this.certificates = new CertificateDirectory(certificates(clusterDirectory), true);
     }
 
-    static Path certificates(Path clusterFolder) {
-        return clusterFolder.resolve("certificates");
+    static Path certificates(Path clusterDirectory) {
+        return clusterDirectory.resolve("certificates");
     }
 
-    Path authority() {
+    Path caCertificate() {
         return certificates.caCertificate();
     }
 
     Path token() {
-        return folder.resolve(ADMINISTRATOR + ".token");
+        return directory.resolve(ADMINISTRATOR + ".token");
     }
 
     /** Returns the file that holds the token until access control is enforced. */
-    private Path freshToken() {
-        return folder.resolve(ADMINISTRATOR + ".token.new");
+    private Path pendingToken() {
+        return directory.resolve(ADMINISTRATOR + ".token.new");
     }
 
     /** Deletes the certificates and the token. */
     void delete() throws IOException {
-        Folder.delete(certificates(folder));
+        ClusterDirectory.delete(certificates(directory));
         Files.deleteIfExists(token());
-        Files.deleteIfExists(freshToken());
+        Files.deleteIfExists(pendingToken());
     }
 
     /** Issues the certificates for the cluster's first start. */
@@ -76,13 +76,13 @@ final class LocalSecurity {
     }
 
     /** Returns the credentials with which the {@code store cluster} commands connect. */
-    Credentials approach() {
-        return new Credentials(TlsFiles.read(authority(), null, null), null, keptToken());
+    Credentials credentials() {
+        return new Credentials(TlsFiles.read(caCertificate(), null, null), null, savedToken());
     }
 
-    private @Nullable String keptToken() {
+    private @Nullable String savedToken() {
         try {
-            for (Path file : List.of(token(), freshToken())) {
+            for (Path file : List.of(token(), pendingToken())) {
                 if (Files.exists(file)) {
                     return Files.readString(file).strip();
                 }
@@ -98,33 +98,33 @@ final class LocalSecurity {
      * Enforces access control, unless that is already done. Until then, any local user has full access. The token is
      * saved first, so that an interrupted start can be resumed.
      */
-    void enforce(Plan plan) throws IOException {
+    void enforce(ClusterLayout layout) throws IOException {
         if (Files.exists(token())) {
             return;
         }
-        if (!Files.exists(freshToken())) {
-            try (BlockingClient calls = new BlockingClient(plan.endpoints(), approach(), PATIENCE_MILLIS)) {
-                keep(newToken(calls));
+        if (!Files.exists(pendingToken())) {
+            try (BlockingClient calls = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
+                savePendingToken(newToken(calls));
             }
         }
-        try (BlockingClient calls = new BlockingClient(plan.endpoints(), approach(), PATIENCE_MILLIS)) {
+        try (BlockingClient calls = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
             var unused = calls.unary(
                     AccessMethods.setMode(),
                     SetAccessModeRequest.newBuilder()
                             .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                             .build());
         }
-        Files.move(freshToken(), token(), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(pendingToken(), token(), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private void keep(String secret) throws IOException {
+    private void savePendingToken(String secret) throws IOException {
         Path part = Files.createTempFile(
-                folder,
+                directory,
                 ADMINISTRATOR,
                 ".part",
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(part, secret + "\n");
-        Files.move(part, freshToken(), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(part, pendingToken(), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static String newToken(BlockingClient calls) {

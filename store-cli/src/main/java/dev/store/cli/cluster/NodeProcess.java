@@ -35,19 +35,19 @@ final class NodeProcess {
 
     /** Returns the node's process, or empty if it is not running. */
     Optional<ProcessHandle> running() {
-        return Tracked.find(node);
+        return PidFile.find(node);
     }
 
     /** Starts the node, which must not be running. The process outlives this command and its terminal. */
     ProcessHandle start() throws IOException {
         PortCheck.requireFree(node);
-        DataPlace.settle(node);
+        DataDirectorySetting.relocateIfMoved(node);
         List<String> command = new ArrayList<>(detached());
         command.addAll(launcher);
         command.add("--config");
         command.add(node.config().toString());
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.directory(node.folder().toFile());
+        builder.directory(node.directory().toFile());
         builder.redirectInput(new File("/dev/null"));
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(node.log().toFile()));
@@ -58,14 +58,14 @@ final class NodeProcess {
                         && !variable.equals("STORE_SERVER_JVM_OPTS")
                         && !variable.equals("STORE_JIT"));
         ProcessHandle process = builder.start().toHandle();
-        Tracked.remember(node, process);
+        PidFile.write(node, process);
         return process;
     }
 
     /** Returns the prefix that starts a new session, so that Ctrl-C or closing the terminal does not stop the node. */
     private static List<String> detached() {
-        for (String folder : List.of("/usr/bin", "/bin", "/usr/local/bin", "/opt/homebrew/bin")) {
-            Path setsid = Path.of(folder, "setsid");
+        for (String directory : List.of("/usr/bin", "/bin", "/usr/local/bin", "/opt/homebrew/bin")) {
+            Path setsid = Path.of(directory, "setsid");
             if (Files.isExecutable(setsid)) {
                 return List.of(setsid.toString());
             }
@@ -75,18 +75,18 @@ final class NodeProcess {
 
     /** Sends SIGTERM and waits for the node to exit. Returns false if it was not running. */
     boolean stop(long timeoutMillis) throws IOException {
-        return end(false, timeoutMillis);
+        return terminate(false, timeoutMillis);
     }
 
     /** Sends SIGKILL and waits for the node to exit. Returns false if it was not running. */
     boolean kill(long timeoutMillis) throws IOException {
-        return end(true, timeoutMillis);
+        return terminate(true, timeoutMillis);
     }
 
-    private boolean end(boolean forcibly, long timeoutMillis) throws IOException {
+    private boolean terminate(boolean forcibly, long timeoutMillis) throws IOException {
         Optional<ProcessHandle> process = running();
         if (process.isEmpty()) {
-            Tracked.forget(node);
+            PidFile.delete(node);
             return false;
         }
         CompletableFuture<ProcessHandle> exit = process.get().onExit();
@@ -107,7 +107,7 @@ final class NodeProcess {
             Thread.currentThread().interrupt();
             throw new LocalFailure("INTERRUPTED", "interrupted", "", ExitCode.FAILED);
         }
-        Tracked.forget(node);
+        PidFile.delete(node);
         return true;
     }
 

@@ -15,46 +15,46 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pid the process id; 0 if the node is not running
  * @param status the node's status; null if it did not respond or denied the request
- * @param serves whether the health check reports SERVING; checked only if the status request was denied
+ * @param serving whether the health check reports SERVING; checked only if the status request was denied
  */
-record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, boolean serves) {
-    private static final long ANSWER_MILLIS = 2_000;
+record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, boolean serving) {
+    private static final long TIMEOUT_MILLIS = 2_000;
 
-    static NodeState of(LocalNode node, Credentials approach) {
-        long pid = Tracked.find(node).map(ProcessHandle::pid).orElse(0L);
-        return pid == 0 ? new NodeState(node, 0, null, false) : asked(node, pid, approach);
+    static NodeState of(LocalNode node, Credentials credentials) {
+        long pid = PidFile.find(node).map(ProcessHandle::pid).orElse(0L);
+        return pid == 0 ? new NodeState(node, 0, null, false) : query(node, pid, credentials);
     }
 
-    static NodeState asked(LocalNode node, long pid, Credentials approach) {
-        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), approach, ANSWER_MILLIS)) {
+    static NodeState query(LocalNode node, long pid, Credentials credentials) {
+        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
             return new NodeState(node, pid, calls.unary(Methods.status(), StatusRequest.getDefaultInstance()), false);
         } catch (StoreException e) {
-            boolean guarded = e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAUTHENTICATED;
-            return new NodeState(node, pid, null, guarded && serves(node, approach));
+            boolean denied = e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAUTHENTICATED;
+            return new NodeState(node, pid, null, denied && serving(node, credentials));
         }
     }
 
-    private static boolean serves(LocalNode node, Credentials approach) {
-        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), approach, ANSWER_MILLIS)) {
-            return Health.serves(calls);
+    private static boolean serving(LocalNode node, Credentials credentials) {
+        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
+            return GrpcHealthCheck.isServing(calls);
         } catch (StoreException e) {
             return false;
         }
     }
 
     /** Returns whether the node responds and knows a leader. */
-    boolean led() {
-        return serves || (status != null && !status.getLeader().isEmpty());
+    boolean hasLeader() {
+        return serving || (status != null && !status.getLeader().isEmpty());
     }
 
     /** Returns a short description for the startup progress line. */
-    String words() {
+    String describe() {
         if (pid == 0) {
             return node.name() + " has exited";
         }
-        if (status == null && !serves) {
+        if (status == null && !serving) {
             return node.name() + " is starting";
         }
-        return node.name() + (led() ? " is ready" : " has no leader yet");
+        return node.name() + (hasLeader() ? " is ready" : " has no leader yet");
     }
 }

@@ -6,5 +6,5 @@ interface Progress {
     void line(String text);
 
     /** Shows a transient status line, which the next message replaces. */
-    void waiting(String text);
+    void status(String text);
 }

@@ -12,15 +12,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how the launcher's path appears in suggested commands. */
 class LauncherTest {
     @Test
-    void whatIsProposedCanBeTypedAsItStands(@TempDir Path folder) throws IOException {
-        Path store = Files.createDirectories(folder.resolve("bin")).resolve("store");
+    void suggestedCommandsCanBeCopiedAsPrinted(@TempDir Path directory) throws IOException {
+        Path store = Files.createDirectories(directory.resolve("bin")).resolve("store");
         Files.createFile(store);
         Map<String, String> environment = Map.of("STORE_LAUNCHER", store.toString(), "PATH", "/nowhere:");
 
-        assertThat(Launcher.typed(environment, folder)).isEqualTo("bin/store");
-        assertThat(Launcher.typed(environment, Path.of("/elsewhere"))).isEqualTo(store.toString());
-        assertThat(Launcher.typed(
-                        Map.of("STORE_LAUNCHER", store.toString(), "PATH", "/nowhere:" + store.getParent()), folder))
+        assertThat(Launcher.invocation(environment, directory)).isEqualTo("bin/store");
+        assertThat(Launcher.invocation(environment, Path.of("/elsewhere"))).isEqualTo(store.toString());
+        assertThat(Launcher.invocation(
+                        Map.of("STORE_LAUNCHER", store.toString(), "PATH", "/nowhere:" + store.getParent()), directory))
                 .isEqualTo("store");
     }
 }

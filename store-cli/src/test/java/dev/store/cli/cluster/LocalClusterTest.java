@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class LocalClusterTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @AfterEach
-    void endNodes() throws IOException {
-        if (Plan.read(folder).isPresent()) {
-            for (LocalNode node : Plan.read(folder).get().nodes()) {
+    void killNodes() throws IOException {
+        if (ClusterLayout.read(directory).isPresent()) {
+            for (LocalNode node : ClusterLayout.read(directory).get().nodes()) {
                 new NodeProcess(node, List.of("true")).kill(10_000);
             }
         }
@@ -37,7 +37,7 @@ class LocalClusterTest {
 
     /** Writes a shell script that stands in for the launcher of a node. */
     private Path script(String body) throws IOException {
-        Path script = folder.resolve("launcher.sh");
+        Path script = directory.resolve("launcher.sh");
         Files.writeString(script, "#!/bin/sh\n" + body + "\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         return script;
@@ -52,7 +52,7 @@ class LocalClusterTest {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(1_100, 1_980);
             try {
-                new Plan(folder, 2, port).nodes().forEach(PortCheck::requireFree);
+                new ClusterLayout(directory, 2, port).nodes().forEach(PortCheck::requireFree);
                 return port;
             } catch (LocalFailure e) {
                 // A port is in use. Try another base port.
@@ -65,30 +65,30 @@ class LocalClusterTest {
         line[0] = "cluster";
         System.arraycopy(args, 0, line, 1, args.length);
         line[args.length + 1] = "--dir";
-        line[args.length + 2] = folder.toString();
+        line[args.length + 2] = directory.toString();
         return new CommandRun().with("STORE_LAUNCHER", launcher.toString()).run(line);
     }
 
     @Test
-    void aProcessThatIsTurningIntoAnotherProgramIsNotTakenForEndedAndAStrangerIsNotTakenForTheNode() {
-        LocalNode node = new LocalNode(1, folder.resolve("node1"), 17_400);
+    void onlyAnEmptyCommandLineOrTheNodesOwnMatches() {
+        LocalNode node = new LocalNode(1, directory.resolve("node1"), 17_400);
 
-        assertThat(Tracked.mayName("", node)).isTrue();
-        assertThat(Tracked.mayName("java ServerMain server --config " + node.config(), node))
+        assertThat(PidFile.mayBelongTo("", node)).isTrue();
+        assertThat(PidFile.mayBelongTo("java ServerMain server --config " + node.config(), node))
                 .isTrue();
-        assertThat(Tracked.mayName("java ServerMain server --config /elsewhere/store.yaml", node))
+        assertThat(PidFile.mayBelongTo("java ServerMain server --config /elsewhere/store.yaml", node))
                 .isFalse();
-        assertThat(Tracked.mayName("java ServerMain server --config /original" + node.config(), node))
+        assertThat(PidFile.mayBelongTo("java ServerMain server --config /original" + node.config(), node))
                 .as("the node of the cluster that this one was copied from")
                 .isFalse();
     }
 
     @Test
-    void theConfigurationOfEachNodeNamesAll() throws IOException {
-        new Plan(folder, 3, 17_400).write();
+    void theSettingsOfEachNodeListAllMembers() throws IOException {
+        new ClusterLayout(directory, 3, 17_400).write();
 
-        assertThat(Plan.read(folder)).contains(new Plan(folder, 3, 17_400));
-        assertThat(Files.readString(folder.resolve("node2/store.yaml")))
+        assertThat(ClusterLayout.read(directory)).contains(new ClusterLayout(directory, 3, 17_400));
+        assertThat(Files.readString(directory.resolve("node2/store.yaml")))
                 .isEqualTo("""
                 # Written by `store cluster start`; later starts leave it as it is.
                 node:
@@ -104,19 +104,19 @@ class LocalClusterTest {
                     - node1=127.0.0.1:17401/127.0.0.1:17400
                     - node2=127.0.0.1:17411/127.0.0.1:17410
                     - node3=127.0.0.1:17421/127.0.0.1:17420
-                """.formatted(folder.resolve("node2/data")));
+                """.formatted(directory.resolve("node2/data")));
     }
 
     @Test
-    void aCopiedClusterIsStartedOnItsOwnDataAndAPlaceThatSomebodyChoseStays() throws IOException {
-        Plan original = new Plan(folder.resolve("it's the original"), 2, freePorts());
+    void aCopiedClusterUsesItsOwnDataAndKeepsACustomPath() throws IOException {
+        ClusterLayout original = new ClusterLayout(directory.resolve("it's the original"), 2, freePorts());
         original.write();
-        Path copy = folder.resolve("copy");
+        Path copy = directory.resolve("copy");
         for (LocalNode node : original.nodes()) {
             Files.createDirectories(copy.resolve(node.name()));
             Files.copy(node.config(), copy.resolve(node.name()).resolve("store.yaml"));
         }
-        Plan copied = new Plan(copy, 2, original.basePort());
+        ClusterLayout copied = new ClusterLayout(copy, 2, original.basePort());
         Path chosen = copied.node(2).config();
         Files.writeString(
                 chosen, Files.readString(chosen).replaceFirst("  data: .*", "  data: '/mnt/fast/node2/data'"));
@@ -136,15 +136,15 @@ class LocalClusterTest {
     }
 
     @Test
-    void aPlanHasLimits() {
-        assertThatThrownBy(() -> new Plan(folder, 10, 7400)).hasMessageContaining("--nodes: 10 (expected: 1 to 9)");
-        assertThatThrownBy(() -> new Plan(folder, 3, 65_520)).hasMessageContaining("--base-port: 65520");
-        assertThatThrownBy(() -> new Plan(folder, 3, 80)).hasMessageContaining("--base-port: 80");
+    void nodeCountAndBasePortAreValidated() {
+        assertThatThrownBy(() -> new ClusterLayout(directory, 10, 7400)).hasMessageContaining("--nodes: 10 (expected: 1 to 9)");
+        assertThatThrownBy(() -> new ClusterLayout(directory, 3, 65_520)).hasMessageContaining("--base-port: 65520");
+        assertThatThrownBy(() -> new ClusterLayout(directory, 3, 80)).hasMessageContaining("--base-port: 80");
     }
 
     @Test
-    void aNodeIsFoundAgainStoppedAndForgotten() throws IOException {
-        Plan plan = new Plan(folder, 1, freePorts());
+    void aStartedNodeIsFoundAndStopped() throws IOException {
+        ClusterLayout plan = new ClusterLayout(directory, 1, freePorts());
         plan.write();
         NodeProcess process = new NodeProcess(
                 plan.node(1), List.of(script("exec tail -f -- /dev/null \"$@\"").toString()));
@@ -160,7 +160,7 @@ class LocalClusterTest {
 
     @Test
     void aPidThatNowBelongsToAnotherProcessIsLeftAlone() throws IOException {
-        Plan plan = new Plan(folder, 1, 17_400);
+        ClusterLayout plan = new ClusterLayout(directory, 1, 17_400);
         plan.write();
         LocalNode node = plan.node(1);
         Process stranger = new ProcessBuilder("tail", "-f", "/dev/null").start();
@@ -170,17 +170,17 @@ class LocalClusterTest {
         try {
             Instant start = stranger.toHandle().info().startInstant().orElseThrow();
             Files.writeString(node.pidFile(), stranger.pid() + "\n" + start + "\n");
-            assertThat(Tracked.find(node)).as("a different command line").isEmpty();
+            assertThat(PidFile.find(node)).as("a different command line").isEmpty();
 
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start.minusSeconds(60) + "\n");
-            assertThat(Tracked.find(node)).as("a different start time").isEmpty();
+            assertThat(PidFile.find(node)).as("a different start time").isEmpty();
             String ticks = ProcessStart.of(reused.pid());
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start.minusSeconds(60) + "\n" + ticks + "\n");
-            assertThat(Tracked.find(node))
+            assertThat(PidFile.find(node))
                     .as("the same start ticks after the clock was changed")
                     .isPresent();
             Files.writeString(node.pidFile(), reused.pid() + "\n" + start + "\n1" + ticks + "\n");
-            assertThat(Tracked.find(node)).as("different start ticks").isEmpty();
+            assertThat(PidFile.find(node)).as("different start ticks").isEmpty();
             assertThat(new NodeProcess(node, List.of("true")).kill(1_000)).isFalse();
             assertThat(reused.isAlive()).isTrue();
         } finally {
@@ -190,12 +190,12 @@ class LocalClusterTest {
     }
 
     @Test
-    void aPidFileThatWasCutOffSaysNothing() throws IOException {
-        Plan plan = new Plan(folder, 1, 17_400);
+    void aTruncatedPidFileIsIgnored() throws IOException {
+        ClusterLayout plan = new ClusterLayout(directory, 1, 17_400);
         plan.write();
         Files.writeString(plan.node(1).pidFile(), "12");
 
-        assertThat(Tracked.find(plan.node(1))).isEmpty();
+        assertThat(PidFile.find(plan.node(1))).isEmpty();
     }
 
     @Test
@@ -209,12 +209,12 @@ class LocalClusterTest {
                     .contains("port " + taken.getLocalPort() + ", which node2 needs for clients, is in use")
                     .contains("process " + ProcessHandle.current().pid())
                     .contains("--base-port");
-            assertThat(folder.resolve("node1/store.log")).doesNotExist();
+            assertThat(directory.resolve("node1/store.log")).doesNotExist();
         }
     }
 
     @Test
-    void aNodeThatEndsWhileStartingShowsTheEndOfItsLog() throws IOException {
+    void aNodeThatExitsDuringStartupShowsItsLogTail() throws IOException {
         CommandRun run = cluster(
                 script("echo the disk is on fire; exit 1"),
                 "start",
@@ -230,7 +230,7 @@ class LocalClusterTest {
     @Test
     void aClusterThatRunsIsNotStartedTwice() throws IOException {
         Path launcher = script("exec tail -f -- /dev/null \"$@\"");
-        Plan plan = new Plan(folder, 1, freePorts());
+        ClusterLayout plan = new ClusterLayout(directory, 1, freePorts());
         plan.write();
         new NodeProcess(plan.node(1), List.of(launcher.toString())).start();
 
@@ -244,30 +244,30 @@ class LocalClusterTest {
     }
 
     @Test
-    void destroyAsksAndDeletesOnlyWhatIsTheClusters() throws IOException {
+    void destroyAsksForConfirmationAndKeepsOtherFiles() throws IOException {
         Path launcher = script("exec tail -f -- /dev/null \"$@\"");
-        Plan plan = new Plan(folder, 1, freePorts());
+        ClusterLayout plan = new ClusterLayout(directory, 1, freePorts());
         plan.write();
         ProcessHandle node = new NodeProcess(plan.node(1), List.of(launcher.toString())).start();
 
         CommandRun unsure = new CommandRun()
                 .with("STORE_LAUNCHER", "x")
                 .withInput("\n")
-                .run("cluster", "destroy", "--dir", folder.toString());
+                .run("cluster", "destroy", "--dir", directory.toString());
         assertThat(unsure.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(node.isAlive()).isTrue();
 
         CommandRun sure = cluster(launcher, "destroy", "--yes");
         assertThat(sure.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(node.isAlive()).isFalse();
-        assertThat(folder).isDirectoryContaining(file -> file.endsWith("launcher.sh"));
-        assertThat(folder.resolve("node1")).doesNotExist();
-        assertThat(Plan.read(folder)).isEmpty();
+        assertThat(directory).isDirectoryContaining(file -> file.endsWith("launcher.sh"));
+        assertThat(directory.resolve("node1")).doesNotExist();
+        assertThat(ClusterLayout.read(directory)).isEmpty();
     }
 
     @Test
-    void aFolderThatCannotBeIsNamed() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "");
+    void anUnusableDirectoryIsNamedInTheError() throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "");
 
         CommandRun run = new CommandRun()
                 .with("STORE_LAUNCHER", "x")
@@ -283,7 +283,7 @@ class LocalClusterTest {
             CommandRun run = cluster(Path.of("x"), command.toArray(new String[0]));
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(run.err()).contains("there is no cluster in " + folder).contains("store cluster start");
+            assertThat(run.err()).contains("there is no cluster in " + directory).contains("store cluster start");
         }
     }
 }

@@ -29,25 +29,25 @@ class NodeStateTest {
             .setResponseMarshaller(ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
             .build();
 
-    private static final Stub<?, ?> GUARDED = unary(MaintenanceGrpc.getStatusMethod(), request -> {
+    private static final Stub<?, ?> STATUS_DENIED = unary(MaintenanceGrpc.getStatusMethod(), request -> {
         throw new StoreException(ErrorCode.PERMISSION_DENIED, "an anonymous caller may not do this");
     });
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aNodeThatKeepsItsStatusFromUsIsReadyOnceItSaysThatItServes() throws IOException {
-        assertThat(led(1)).isTrue();
-        assertThat(led(2)).isFalse();
+    void aNodeThatDeniesTheStatusRequestIsReadyWhenItsHealthCheckPasses() throws IOException {
+        assertThat(hasLeader(1)).isTrue();
+        assertThat(hasLeader(2)).isFalse();
     }
 
-    private boolean led(int health) throws IOException {
+    private boolean hasLeader(int health) throws IOException {
         try (ScriptedMember member =
-                ScriptedMember.start(GUARDED, unary(HEALTH, request -> Int32Value.of(health)))) {
+                ScriptedMember.start(STATUS_DENIED, unary(HEALTH, request -> Int32Value.of(health)))) {
             int port = Integer.parseInt(member.endpoint().replaceAll(".*:", ""));
-            return NodeState.asked(new LocalNode(1, folder, port), 1, Credentials.PLAIN)
-                    .led();
+            return NodeState.query(new LocalNode(1, directory, port), 1, Credentials.PLAIN)
+                    .hasLeader();
         }
     }
 }

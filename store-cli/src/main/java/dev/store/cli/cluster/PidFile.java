@@ -17,11 +17,11 @@ import java.util.Optional;
  * start time, and the process's command line must still contain the node's settings file. Only a process that passes
  * both checks is ever signalled.
  */
-final class Tracked {
+final class PidFile {
     /** The kernel's process start time and the wall clock may be read at slightly different moments. */
     private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
 
-    private Tracked() {}
+    private PidFile() {}
 
     /** Returns the node's process, or empty if it is not running. */
     static Optional<ProcessHandle> find(LocalNode node) {
@@ -30,7 +30,7 @@ final class Tracked {
             lines = Files.readAllLines(node.pidFile());
         } catch (AccessDeniedException e) {
             // Another user started this node, and it may well be running.
-            throw Folder.unusable(node.folder(), e);
+            throw ClusterDirectory.unusable(node.directory(), e);
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -42,11 +42,11 @@ final class Tracked {
             String start = lines.get(1);
             String ticks = lines.size() > 2 ? lines.get(2) : "";
             return ProcessHandle.of(pid)
-                    .filter(Tracked::alive)
+                    .filter(PidFile::alive)
                     .filter(process -> ticks.isEmpty()
                             ? startedAt(process, Instant.parse(start))
                             : ticks.equals(ProcessStart.of(pid)))
-                    .filter(process -> mayName(commandLine(process), node));
+                    .filter(process -> mayBelongTo(commandLine(process), node));
         } catch (RuntimeException e) {
             // A truncated file identifies no process.
             return Optional.empty();
@@ -54,14 +54,14 @@ final class Tracked {
     }
 
     /** Writes the node's PID file. */
-    static void remember(LocalNode node, ProcessHandle process) throws IOException {
+    static void write(LocalNode node, ProcessHandle process) throws IOException {
         Instant start = process.info().startInstant().orElseGet(Instant::now);
-        Path temporary = node.folder().resolve("pid.new");
+        Path temporary = node.directory().resolve("pid.new");
         Files.writeString(temporary, process.pid() + "\n" + start + "\n" + ProcessStart.of(process.pid()) + "\n");
         Files.move(temporary, node.pidFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    static void forget(LocalNode node) throws IOException {
+    static void delete(LocalNode node) throws IOException {
         Files.deleteIfExists(node.pidFile());
     }
 
@@ -79,7 +79,7 @@ final class Tracked {
      * but fail the start time check. The whole path must match, because the path of a copied cluster may be a suffix of
      * the original's path.
      */
-    static boolean mayName(String commandLine, LocalNode node) {
+    static boolean mayBelongTo(String commandLine, LocalNode node) {
         return commandLine.isEmpty() || (" " + commandLine + " ").contains(" " + node.config() + " ");
     }
 

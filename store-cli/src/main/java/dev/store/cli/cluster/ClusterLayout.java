@@ -17,12 +17,12 @@ import java.util.StringJoiner;
 /**
  * The layout of a local cluster. It is saved in the cluster's directory, so that later commands use the same layout.
  *
- * @param folder the cluster's directory
+ * @param directory the cluster's directory
  * @param size the number of nodes
  * @param basePort the first port of the first node
  * @param secure whether TLS and access control are enabled
  */
-record Plan(Path folder, int size, int basePort, boolean secure) {
+record ClusterLayout(Path directory, int size, int basePort, boolean secure) {
     /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
@@ -31,11 +31,11 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
     private static final String FILE = "cluster.properties";
 
     /** Creates the layout of a cluster without TLS and access control. */
-    Plan(Path folder, int size, int basePort) {
-        this(folder, size, basePort, false);
+    ClusterLayout(Path directory, int size, int basePort) {
+        this(directory, size, basePort, false);
     }
 
-    Plan {
+    ClusterLayout {
         if (size < 1 || size > NODES_MAX) {
             throw new IllegalArgumentException("--nodes: " + size + " (expected: 1 to " + NODES_MAX + ")");
         }
@@ -61,7 +61,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
             throw new IllegalArgumentException("node: " + number + " (expected: 1 to " + size + ")");
         }
         return new LocalNode(
-                number, folder.resolve("node" + number), basePort + LocalNode.PORTS_PER_NODE * (number - 1));
+                number, directory.resolve("node" + number), basePort + LocalNode.PORTS_PER_NODE * (number - 1));
     }
 
     /** Returns the client addresses of the nodes. */
@@ -70,8 +70,8 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
     }
 
     /** Returns the credentials with which the {@code store cluster} commands connect. */
-    Credentials approach() {
-        return secure ? new LocalSecurity(folder).approach() : Credentials.PLAIN;
+    Credentials credentials() {
+        return secure ? new LocalSecurity(directory).credentials() : Credentials.PLAIN;
     }
 
     /** Returns the endpoints in the format of {@code --endpoints}. */
@@ -82,22 +82,22 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
     }
 
     /** Reads the layout that is saved in a directory. Returns empty if there is none. */
-    static Optional<Plan> read(Path folder) {
-        Path file = folder.resolve(FILE);
+    static Optional<ClusterLayout> read(Path directory) {
+        Path file = directory.resolve(FILE);
         // notExists is false in another user's unreadable directory, so the read below reports that error.
-        if (Files.notExists(file) || Files.isRegularFile(folder)) {
+        if (Files.notExists(file) || Files.isRegularFile(directory)) {
             return Optional.empty();
         }
         try {
             Properties properties = new Properties();
             properties.load(new StringReader(Files.readString(file)));
-            return Optional.of(new Plan(
-                    folder,
+            return Optional.of(new ClusterLayout(
+                    directory,
                     number(properties, "nodes"),
                     number(properties, "base-port"),
                     properties.getProperty("secure", "").equals("true")));
         } catch (IOException e) {
-            throw Folder.unusable(folder, e);
+            throw ClusterDirectory.unusable(directory, e);
         } catch (IllegalArgumentException e) {
             throw new LocalFailure(
                     "CLUSTER_DAMAGED",
@@ -119,14 +119,14 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
     /** Saves the layout and writes the settings file of each node. */
     void write() throws IOException {
         if (secure) {
-            new LocalSecurity(folder).prepare(nodes());
+            new LocalSecurity(directory).prepare(nodes());
         }
         for (LocalNode node : nodes()) {
-            Folder.createPrivate(node.folder());
+            ClusterDirectory.createPrivate(node.directory());
             Files.writeString(node.config(), config(node));
         }
         Files.writeString(
-                folder.resolve(FILE),
+                directory.resolve(FILE),
                 "nodes=" + size + "\nbase-port=" + basePort + "\n" + (secure ? "secure=true\n" : ""));
     }
 
@@ -134,7 +134,7 @@ record Plan(Path folder, int size, int basePort, boolean secure) {
         StringBuilder yaml = new StringBuilder();
         yaml.append("# Written by `store cluster start`; later starts leave it as it is.\n");
         yaml.append("node:\n  name: ").append(node.name()).append('\n');
-        yaml.append(DataPlace.line(node.data())).append('\n');
+        yaml.append(DataDirectorySetting.line(node.data())).append('\n');
         yaml.append("client:\n  listen: ").append(node.endpoint()).append('\n');
         yaml.append("raft:\n  listen: ").append(node.raftEndpoint()).append('\n');
         if (secure) {

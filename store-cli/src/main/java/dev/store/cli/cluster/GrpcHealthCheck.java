@@ -6,7 +6,7 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Method;
 
 /** Calls the standard gRPC health check (grpc.health.v1), which requires no permission. */
-final class Health {
+final class GrpcHealthCheck {
     /**
      * Parses the response's first field, an enum, as the integer that it is on the wire. gRPC's own classes for these
      * messages are not on the CLI's class path.
@@ -16,9 +16,9 @@ final class Health {
 
     private static final int SERVING = 1;
 
-    private Health() {}
+    private GrpcHealthCheck() {}
 
-    static boolean serves(BlockingClient calls) {
+    static boolean isServing(BlockingClient calls) {
         return calls.unary(CHECK, Empty.getDefaultInstance()).getValue() == SERVING;
     }
 }

@@ -20,18 +20,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Locates, creates, locks and deletes the directory of a local cluster. */
-final class Folder {
+final class ClusterDirectory {
     private static final long USABLE_BYTES_MIN = 64L * 1024 * 1024;
 
-    private Folder() {}
+    private ClusterDirectory() {}
 
     /**
      * Returns the directory from {@code --dir}, else from STORE_LOCAL_DIR, else the default in the user's data
      * directory.
      */
-    static Path of(@Nullable Path asked, Map<String, String> environment) {
-        if (asked != null) {
-            return asked.toAbsolutePath().normalize();
+    static Path of(@Nullable Path option, Map<String, String> environment) {
+        if (option != null) {
+            return option.toAbsolutePath().normalize();
         }
         String variable = environment.getOrDefault("STORE_LOCAL_DIR", "");
         if (!variable.isBlank()) {
@@ -45,39 +45,39 @@ final class Folder {
     }
 
     /** Creates a directory that only its owner can enter. An existing directory keeps its mode. */
-    static void createPrivate(Path folder) throws IOException {
-        Path parent = folder.toAbsolutePath().getParent();
+    static void createPrivate(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
         if (parent != null && !Files.isDirectory(parent)) {
             Files.createDirectories(parent);
         }
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
     }
 
     /** Creates the directory if necessary, and checks that it is writable and has enough free space. */
-    static void requireUsable(Path folder) {
+    static void requireUsable(Path directory) {
         try {
-            createPrivate(folder);
-            Path probe = Files.createTempFile(folder, "probe", "");
+            createPrivate(directory);
+            Path probe = Files.createTempFile(directory, "probe", "");
             Files.writeString(probe, "write test");
             Files.delete(probe);
         } catch (IOException e) {
-            throw unusable(folder, e);
+            throw unusable(directory, e);
         }
-        long usable = folder.toFile().getUsableSpace();
+        long usable = directory.toFile().getUsableSpace();
         if (usable < USABLE_BYTES_MIN) {
             throw new LocalFailure(
                     "FOLDER_UNUSABLE",
-                    folder + ": " + (usable >> 20) + " MiB are free (expected: at least " + (USABLE_BYTES_MIN >> 20)
+                    directory + ": " + (usable >> 20) + " MiB are free (expected: at least " + (USABLE_BYTES_MIN >> 20)
                             + " MiB)",
                     "Free some disk space, or choose another directory with --dir.",
                     ExitCode.FAILED);
         }
     }
 
-    static LocalFailure unusable(Path folder, IOException e) {
+    static LocalFailure unusable(Path directory, IOException e) {
         String why = String.valueOf(e.getMessage());
         String hint = "Make it writable, or choose another directory with --dir.";
         if (e instanceof AccessDeniedException denied) {
@@ -88,13 +88,13 @@ final class Folder {
             why = system.getFile() + ": " + system.getReason();
         }
         return new LocalFailure(
-                "FOLDER_UNUSABLE", "cannot use the directory " + folder + ": " + why, hint, ExitCode.FAILED);
+                "FOLDER_UNUSABLE", "cannot use the directory " + directory + ": " + why, hint, ExitCode.FAILED);
     }
 
     /** Locks the directory, so that two commands cannot change the same cluster concurrently. */
-    static FileChannel lock(Path folder) throws IOException {
+    static FileChannel lock(Path directory) throws IOException {
         FileChannel channel =
-                FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             FileLock lock = channel.tryLock();
             if (lock != null) {
@@ -107,17 +107,17 @@ final class Folder {
         channel.close();
         throw new LocalFailure(
                 "BUSY",
-                "another command is changing the cluster in " + folder,
+                "another command is changing the cluster in " + directory,
                 "Wait until it has finished.",
                 ExitCode.CONFLICT);
     }
 
     /** Deletes a directory recursively. Symbolic links are deleted, not followed. */
-    static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    static void delete(Path dir) throws IOException {
+        if (!Files.exists(dir)) {
             return;
         }
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        Files.walkFileTree(dir, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Files.delete(file);

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
  * started from any directory. But the cluster's directory may have been moved or copied, and a copy must never open the
  * data of the original.
  */
-final class DataPlace {
-    private DataPlace() {}
+final class DataDirectorySetting {
+    private DataDirectorySetting() {}
 
     /** Returns the line of the settings file that sets the data directory. */
     static String line(Path data) {
@@ -24,19 +24,19 @@ final class DataPlace {
      * Points the settings file at the data directory next to it, if the cluster was moved or copied. A path that the
      * user chose is kept.
      */
-    static void settle(LocalNode node) throws IOException {
+    static void relocateIfMoved(LocalNode node) throws IOException {
         String before = Files.readString(node.config());
         Matcher named =
                 Pattern.compile("(?m)^  data: '(.*/" + node.name() + "/data)'$").matcher(before);
         if (!named.find()) {
             return;
         }
-        Path place = Path.of(named.group(1).replace("''", "'"));
-        boolean ofAnotherCopy = Files.exists(place.resolveSibling(node.config().getFileName()));
-        if (place.equals(node.data()) || !(ofAnotherCopy || Files.exists(node.data()))) {
+        Path configuredPath = Path.of(named.group(1).replace("''", "'"));
+        boolean ofAnotherCopy = Files.exists(configuredPath.resolveSibling(node.config().getFileName()));
+        if (configuredPath.equals(node.data()) || !(ofAnotherCopy || Files.exists(node.data()))) {
             return;
         }
-        Path fresh = node.folder().resolve("store.yaml.new");
+        Path fresh = node.directory().resolve("store.yaml.new");
         Files.writeString(
                 fresh, before.substring(0, named.start()) + line(node.data()) + before.substring(named.end()));
         Files.move(fresh, node.config(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -3,11 +3,11 @@ package dev.store.cli.cluster;
 import dev.store.cli.command.Context;
 
 /** Prints progress to standard error. On a terminal, the status line is updated in place. */
-final class Screen implements Progress {
+final class TerminalProgress implements Progress {
     private final Context context;
     private int shown;
 
-    Screen(Context context) {
+    TerminalProgress(Context context) {
         this.context = context;
     }
 
@@ -19,7 +19,7 @@ final class Screen implements Progress {
     }
 
     @Override
-    public void waiting(String text) {
+    public void status(String text) {
         if (!context.terminal().err()) {
             return;
         }
