@@ -1,9 +1,9 @@
 package dev.store.cli;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.Guard;
+import dev.store.cli.command.ErrorReporter;
 import dev.store.cli.command.HelpOption;
+import dev.store.cli.error.ExitCode;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -49,7 +49,7 @@ final class CompletionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return Guard.run(context, false, () -> {
+        return ErrorReporter.run(context, false, () -> {
             if (spec != null) {
                 // picocli's script works in both shells: under zsh it loads bashcompinit.
                 context.print(AutoComplete.bash("store", spec.root().commandLine()));

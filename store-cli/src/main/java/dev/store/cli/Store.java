@@ -1,7 +1,7 @@
 package dev.store.cli;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Terminal;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;

@@ -1,9 +1,9 @@
 package dev.store.cli;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.command.ErrorReporter;
 import dev.store.cli.command.FastNumbers;
-import dev.store.cli.command.Guard;
+import dev.store.cli.error.ExitCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +32,7 @@ final class UsageError {
         String message = message(e, first);
         String hint = first.isEmpty() ? "" : hint(command, first);
         if (JSON.matcher(String.join(" ", Arrays.asList(args))).find()) {
-            return Guard.report(
+            return ErrorReporter.report(
                     context,
                     true,
                     "INVALID_ARGUMENT",

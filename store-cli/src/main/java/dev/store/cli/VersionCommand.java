@@ -9,7 +9,7 @@ import dev.store.cli.call.Endpoint;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -67,7 +67,7 @@ final class VersionCommand extends CallCommand {
         List<Endpoint> endpoints = cluster.endpoints(context.environment());
         for (Endpoint endpoint : endpoints) {
             try (BlockingClient each =
-                    calls(List.of(endpoint), cluster.timeoutMillisOfEach(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
+                    calls(List.of(endpoint), cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
                 versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {
                 // Members that do not respond are omitted.

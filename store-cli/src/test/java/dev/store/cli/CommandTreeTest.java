@@ -2,8 +2,8 @@ package dev.store.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.StreamCommand;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -28,7 +28,7 @@ import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.api.v1.TxnResult;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

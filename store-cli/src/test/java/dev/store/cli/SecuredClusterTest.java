@@ -8,7 +8,7 @@ import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import io.grpc.TlsServerCredentials;
 import io.grpc.TlsServerCredentials.ClientAuth;
 import io.netty.pkitesting.CertificateBuilder;

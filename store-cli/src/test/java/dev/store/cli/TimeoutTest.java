@@ -6,7 +6,7 @@ import dev.store.api.v1.GetResponse;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeyValue;
 import dev.store.cli.command.ConnectionOptions;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import io.grpc.Context;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +62,6 @@ class TimeoutTest {
         ConnectionOptions options = new ConnectionOptions();
         assertThat(options.value("--timeout", limit)).isTrue();
 
-        assertThat(options.timeoutMillisOfEach(3, 2_000)).isEqualTo(millisOfEach);
+        assertThat(options.timeoutMillisPerMember(3, 2_000)).isEqualTo(millisOfEach);
     }
 }

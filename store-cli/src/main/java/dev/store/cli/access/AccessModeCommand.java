@@ -8,7 +8,7 @@ import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ final class AccessModeCommand extends CallCommand {
         if (wanted != null) {
             SetAccessModeRequest request =
                     SetAccessModeRequest.newBuilder().setMode(wanted.mode).build();
-            return printChange(
+            return printConfirmation(
                     "mode: " + wanted,
                     calls.unary(AccessMethods.setMode(), request).getHeader());
         }

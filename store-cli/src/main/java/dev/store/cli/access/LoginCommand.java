@@ -5,10 +5,10 @@ import dev.store.api.v1.LoginResponse;
 import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.ConnectionConfig;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.Reach;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
 import dev.store.cli.known.KnownFile;
@@ -69,7 +69,7 @@ public final class LoginCommand extends CallCommand {
     protected int run(BlockingClient calls) throws IOException {
         KnownFile file = KnownFile.of(context.environment());
         KnownClusters contexts = file.read();
-        Reach connection = cluster.reach(context.environment());
+        ConnectionConfig connection = cluster.config(context.environment());
         String name = connection.context().isEmpty() ? freeName(contexts) : connection.context();
         KnownCluster saved = contexts.all().getOrDefault(name, KnownCluster.unknown());
         String userName = userName(saved);
@@ -110,9 +110,9 @@ public final class LoginCommand extends CallCommand {
     private static KnownCluster contextFrom(Map<String, String> variables) {
         return KnownCluster.unknown()
                 .with(KnownCluster.ENDPOINTS, variables.getOrDefault("STORE_ENDPOINTS", ""))
-                .with(KnownCluster.CA, Reach.absolute(variables.getOrDefault("STORE_CA", "")))
-                .with(KnownCluster.CERT, Reach.absolute(variables.getOrDefault("STORE_CERT", "")))
-                .with(KnownCluster.KEY, Reach.absolute(variables.getOrDefault("STORE_KEY", "")))
+                .with(KnownCluster.CA, ConnectionConfig.absolute(variables.getOrDefault("STORE_CA", "")))
+                .with(KnownCluster.CERT, ConnectionConfig.absolute(variables.getOrDefault("STORE_CERT", "")))
+                .with(KnownCluster.KEY, ConnectionConfig.absolute(variables.getOrDefault("STORE_KEY", "")))
                 .with(KnownCluster.SERVER_NAME, variables.getOrDefault("STORE_SERVER_NAME", ""));
     }
 

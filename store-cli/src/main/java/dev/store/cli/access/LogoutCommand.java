@@ -7,7 +7,7 @@ import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
 import dev.store.cli.known.KnownFile;
@@ -26,7 +26,7 @@ public final class LogoutCommand extends CallCommand {
     protected int run(BlockingClient calls) throws IOException {
         KnownFile file = KnownFile.of(context.environment());
         KnownClusters contexts = file.read();
-        String name = cluster.reach(context.environment()).context();
+        String name = cluster.config(context.environment()).context();
         KnownCluster saved = contexts.all().get(name);
         if (saved == null || saved.get(KnownCluster.TOKEN).isEmpty()) {
             context.err().println("store: not logged in");

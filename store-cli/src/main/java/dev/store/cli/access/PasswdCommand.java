@@ -40,7 +40,7 @@ public final class PasswdCommand extends CallCommand {
                 .setPassword(change.current())
                 .setNewPassword(change.next())
                 .build();
-        return printChange(
+        return printConfirmation(
                 "changed the password of " + user + "; log in again with `store login " + user + "`",
                 calls.unary(AccessMethods.changePassword(), request).getHeader());
     }

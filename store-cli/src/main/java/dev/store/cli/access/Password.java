@@ -1,9 +1,9 @@
 package dev.store.cli.access;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.Input;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.Console;
 import java.io.IOException;
 import picocli.CommandLine.Option;

@@ -26,7 +26,7 @@ final class RoleAdd extends CallCommand {
     protected int run(BlockingClient calls) throws IOException {
         ChangeRoleRequest request =
                 ChangeRoleRequest.newBuilder().setName(name).setCreate(true).build();
-        return printChange(
+        return printConfirmation(
                 "added " + name,
                 calls.unary(AccessMethods.changeRole(), request).getHeader());
     }

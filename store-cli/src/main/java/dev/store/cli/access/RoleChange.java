@@ -48,7 +48,7 @@ abstract class RoleChange extends CallCommand {
             grant.setNames(names);
         }
         ChangeRoleRequest request = change(ChangeRoleRequest.newBuilder().setName(role), grant.build());
-        return printChange(
+        return printConfirmation(
                 role + ": " + pastTenseVerb() + " " + Grants.text(grant.build()),
                 calls.unary(AccessMethods.changeRole(), request).getHeader());
     }

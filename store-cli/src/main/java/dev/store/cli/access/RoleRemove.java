@@ -22,7 +22,7 @@ final class RoleRemove extends CallCommand {
     @Override
     protected int run(BlockingClient calls) throws IOException {
         DeleteRoleRequest request = DeleteRoleRequest.newBuilder().setName(name).build();
-        return printChange(
+        return printConfirmation(
                 "removed " + name,
                 calls.unary(AccessMethods.deleteRole(), request).getHeader());
     }

@@ -9,7 +9,7 @@ import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;

@@ -23,7 +23,7 @@ final class TokenRevoke extends CallCommand {
     protected int run(BlockingClient calls) throws IOException {
         RevokeTokenRequest request =
                 RevokeTokenRequest.newBuilder().setName(name).build();
-        return printChange(
+        return printConfirmation(
                 "revoked " + name,
                 calls.unary(AccessMethods.revokeToken(), request).getHeader());
     }

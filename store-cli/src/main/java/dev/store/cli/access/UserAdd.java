@@ -55,7 +55,7 @@ final class UserAdd extends CallCommand {
         } else {
             request.setPassword(password.readNew(context, user));
         }
-        return printChange(
+        return printConfirmation(
                 "added " + user,
                 calls.unary(AccessMethods.changeUser(), request.build()).getHeader());
     }

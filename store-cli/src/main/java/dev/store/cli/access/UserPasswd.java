@@ -29,7 +29,7 @@ final class UserPasswd extends CallCommand {
                 .setName(user)
                 .setPassword(password.readNew(context, user))
                 .build();
-        return printChange(
+        return printConfirmation(
                 "changed the password of " + user,
                 calls.unary(AccessMethods.changeUser(), request).getHeader());
     }

@@ -22,7 +22,7 @@ final class UserRemove extends CallCommand {
     @Override
     protected int run(BlockingClient calls) throws IOException {
         DeleteUserRequest request = DeleteUserRequest.newBuilder().setName(name).build();
-        return printChange(
+        return printConfirmation(
                 "removed " + name,
                 calls.unary(AccessMethods.deleteUser(), request).getHeader());
     }

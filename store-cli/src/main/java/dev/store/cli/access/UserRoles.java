@@ -26,7 +26,7 @@ abstract class UserRoles extends CallCommand {
     @Override
     protected final int run(BlockingClient calls) throws IOException {
         ChangeUserRequest request = change(ChangeUserRequest.newBuilder().setName(user));
-        return printChange(
+        return printConfirmation(
                 confirmation(String.join(", ", roles)),
                 calls.unary(AccessMethods.changeUser(), request).getHeader());
     }

@@ -1,8 +1,8 @@
 package dev.store.cli.certificates;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.store.cli.certificates;
 
 import dev.store.api.tls.PemText;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.store.cli.cluster;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.store.cli.cluster;
 
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;

@@ -2,8 +2,8 @@ package dev.store.cli.cluster;
 
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.nio.file.Path;

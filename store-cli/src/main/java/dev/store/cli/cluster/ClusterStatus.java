@@ -2,8 +2,8 @@ package dev.store.cli.cluster;
 
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.Listing;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.members.Roles;
 import dev.store.cli.print.Columns;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.store.cli.cluster;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.Guard;
+import dev.store.cli.command.ErrorReporter;
 import dev.store.cli.command.HelpOption;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -24,7 +24,7 @@ abstract class LocalCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        return Guard.run(context, local.json(), () -> {
+        return ErrorReporter.run(context, local.json(), () -> {
             TerminalProgress progress = new TerminalProgress(context);
             try {
                 return run(progress);

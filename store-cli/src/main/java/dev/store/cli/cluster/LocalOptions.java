@@ -1,8 +1,8 @@
 package dev.store.cli.cluster;
 
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.Format;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.store.cli.cluster;
 
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package dev.store.cli.command;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
 import dev.store.cli.print.Json;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
     @Override
     public final Integer call() {
         cluster.inherit(context.environment());
-        return Guard.run(context, cluster.json(), () -> {
+        return ErrorReporter.run(context, cluster.json(), () -> {
             try (BlockingClient calls = calls()) {
                 return run(calls);
             }
@@ -41,7 +42,7 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
 
     /** Creates a client for specific members or with a different timeout. */
     protected final BlockingClient calls(List<Endpoint> members, long timeoutMillis) {
-        return cluster.calls(context, members, timeoutMillis);
+        return cluster.newClient(context, members, timeoutMillis);
     }
 
     /** Runs the command and returns its exit code. */
@@ -53,7 +54,7 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
     }
 
     /** Prints the confirmation of a write whose only result is its revision. */
-    protected final int printChange(String what, ResponseHeader header) throws IOException {
+    protected final int printConfirmation(String what, ResponseHeader header) throws IOException {
         long revision = header.getRevision();
         context.println(
                 json()

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** The options that all commands with a cluster connection share. */
 public final class ConnectionOptions implements FastOptions {
     private static final long TIMEOUT_MILLIS_MAX = 86_400_000;
-    private static final long USUAL_TIMEOUT_MILLIS = 5_000;
+    private static final long DEFAULT_TIMEOUT_MILLIS = 5_000;
     private static final String TIMEOUT_VARIABLE = "STORE_TIMEOUT";
 
     @Option(
@@ -54,25 +54,25 @@ public final class ConnectionOptions implements FastOptions {
     final SecurityOptions security = new SecurityOptions();
 
     private String timeoutSource = "--timeout";
-    private @Nullable Reach reach;
-    private @Nullable Credentials approach;
+    private @Nullable ConnectionConfig config;
+    private @Nullable Credentials credentials;
 
     public boolean json() {
         return output == Format.json;
     }
 
     public List<Endpoint> endpoints(Map<String, String> environment) {
-        return Endpoint.parseList(reach(environment).endpoints());
+        return Endpoint.parseList(config(environment).endpoints());
     }
 
     /** Returns the resolved endpoints and credentials. */
-    public Reach reach(Map<String, String> environment) {
-        Reach known = reach;
-        if (known == null) {
-            known = Reach.of(endpoints, security, environment);
-            reach = known;
+    public ConnectionConfig config(Map<String, String> environment) {
+        ConnectionConfig cached = config;
+        if (cached == null) {
+            cached = ConnectionConfig.of(endpoints, security, environment);
+            config = cached;
         }
-        return known;
+        return cached;
     }
 
     String namespace(Map<String, String> environment) {
@@ -89,18 +89,18 @@ public final class ConnectionOptions implements FastOptions {
     }
 
     public long timeoutMillis() {
-        return timeoutMillis(USUAL_TIMEOUT_MILLIS);
+        return timeoutMillis(DEFAULT_TIMEOUT_MILLIS);
     }
 
     /** Returns the timeout that the user set, or the command's own default. */
-    public long timeoutMillis(long usual) {
-        String said = timeout;
-        if (said == null) {
-            return usual;
+    public long timeoutMillis(long defaultMillis) {
+        String timeoutText = timeout;
+        if (timeoutText == null) {
+            return defaultMillis;
         }
-        long millis = Durations.parseMillis(timeoutSource, said);
+        long millis = Durations.parseMillis(timeoutSource, timeoutText);
         if (millis < 1 || millis > TIMEOUT_MILLIS_MAX) {
-            throw new IllegalArgumentException(timeoutSource + ": " + said + " (expected: 1ms to 1d)");
+            throw new IllegalArgumentException(timeoutSource + ": " + timeoutText + " (expected: 1ms to 1d)");
         }
         return millis;
     }
@@ -109,19 +109,19 @@ public final class ConnectionOptions implements FastOptions {
      * Returns the timeout for each of several members that are queried in turn: the default, or the member's share of a
      * longer overall timeout.
      */
-    public long timeoutMillisOfEach(int members, long usual) {
-        long all = timeoutMillis(usual);
-        return Math.min(all, Math.max(usual, all / Math.max(1, members)));
+    public long timeoutMillisPerMember(int members, long defaultMillis) {
+        long all = timeoutMillis(defaultMillis);
+        return Math.min(all, Math.max(defaultMillis, all / Math.max(1, members)));
     }
 
     /** Creates a client for these members, with the configured credentials. */
-    BlockingClient calls(Context context, List<Endpoint> members, long millis) {
-        Credentials known = approach;
-        if (known == null) {
-            known = reach(context.environment()).approach(context);
-            approach = known;
+    BlockingClient newClient(Context context, List<Endpoint> members, long millis) {
+        Credentials cached = credentials;
+        if (cached == null) {
+            cached = config(context.environment()).credentials(context);
+            credentials = cached;
         }
-        return new BlockingClient(members, known, millis);
+        return new BlockingClient(members, cached, millis);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.store.cli.command;
 
+import dev.store.cli.error.ExitCode;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -9,5 +9,5 @@ public final class HelpOption {
             usageHelp = true,
             order = 110,
             description = "Show this help.")
-    boolean asked;
+    boolean requested;
 }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.store.api.files.InputFiles;
 import dev.store.api.text.TokenText;
 import dev.store.api.text.Utf8Text;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.store.cli.command;
 
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;

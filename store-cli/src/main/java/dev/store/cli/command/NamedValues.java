@@ -24,16 +24,16 @@ public final class NamedValues implements IParameterConsumer {
             values.putAll(before);
         }
         if (args.isEmpty()) {
-            throw refused(command, option, "", option.paramLabel());
+            throw invalid(command, option, "", option.paramLabel());
         }
         for (String pair : NEXT.split(args.pop(), -1)) {
             int equals = pair.indexOf('=');
             String name = equals < 0 ? "" : pair.substring(0, equals).strip();
             if (name.isEmpty()) {
-                throw refused(command, option, pair, option.paramLabel());
+                throw invalid(command, option, pair, option.paramLabel());
             }
             if (values.containsKey(name)) {
-                throw refused(command, option, pair, "each name once");
+                throw invalid(command, option, pair, "each name once");
             }
             values.put(name, value(command, option, pair, pair.substring(equals + 1)));
         }
@@ -47,11 +47,11 @@ public final class NamedValues implements IParameterConsumer {
         try {
             return Integer.valueOf(text.strip());
         } catch (NumberFormatException e) {
-            throw refused(command, option, pair, option.paramLabel());
+            throw invalid(command, option, pair, option.paramLabel());
         }
     }
 
-    private static ParameterException refused(CommandSpec command, ArgSpec option, String typed, String expected) {
+    private static ParameterException invalid(CommandSpec command, ArgSpec option, String typed, String expected) {
         String name = option instanceof picocli.CommandLine.Model.OptionSpec named ? named.longestName() : "";
         return new ParameterException(command.commandLine(), name + ": \"" + typed + "\" (expected: " + expected + ")");
     }

@@ -26,7 +26,7 @@ public abstract class OfflineCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        return Guard.run(context, json(), this::run);
+        return ErrorReporter.run(context, json(), this::run);
     }
 
     /** Runs the command and returns its exit code. */

@@ -1,5 +1,7 @@
 package dev.store.cli.command;
 
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,7 +21,7 @@ public class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return Guard.run(context, false, () -> {
+        return ErrorReporter.run(context, false, () -> {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
                     "this command is part of the server, which the client cannot start",

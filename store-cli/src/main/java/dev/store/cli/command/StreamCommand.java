@@ -29,7 +29,7 @@ public abstract class StreamCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         cluster.inherit(context.environment());
-        return Guard.run(context, cluster.json(), () -> {
+        return ErrorReporter.run(context, cluster.json(), () -> {
             try (StoreClient client = connect()) {
                 return run(client);
             }
@@ -38,7 +38,7 @@ public abstract class StreamCommand implements Callable<Integer> {
 
     private StoreClient connect() {
         StoreClientBuilder builder = StoreClient.builder()
-                .environment(cluster.reach(context.environment()).variables())
+                .environment(cluster.config(context.environment()).variables())
                 .inOrder()
                 .timeout(min(Duration.ofMillis(cluster.timeoutMillis()), CLIENT_TIMEOUT_MAX));
         String namespace = cluster.namespace(context.environment());

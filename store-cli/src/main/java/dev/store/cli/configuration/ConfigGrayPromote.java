@@ -7,7 +7,7 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

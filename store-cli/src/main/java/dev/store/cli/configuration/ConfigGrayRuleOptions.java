@@ -2,7 +2,7 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigGrayRule;
 import dev.store.cli.command.NamedValues;
-import dev.store.cli.command.Percent;
+import dev.store.cli.command.PercentConverter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 final class ConfigGrayRuleOptions {
     @Option(
             names = "--percent",
-            converter = Percent.class,
+            converter = PercentConverter.class,
             paramLabel = "N",
             order = 10,
             description =

@@ -70,6 +70,6 @@ final class ConfigRetentionCommand extends CallCommand {
                     .setMaxAgeMs(age == null ? 0 : Durations.parseMillis("--age", age)));
         }
         ConfigSetRetentionResponse response = calls.unary(ConfigMethods.setRetention(), request.build());
-        return printChange("retention of " + target + " set", response.getHeader());
+        return printConfirmation("retention of " + target + " set", response.getHeader());
     }
 }

@@ -30,6 +30,6 @@ final class ConfigSchemaDelete extends CallCommand {
                         .setGroup(ConfigTarget.of(target).group())
                         .setName(ConfigTarget.of(target).name())
                         .build());
-        return printChange("schema of " + target + " deleted", response.getHeader());
+        return printConfirmation("schema of " + target + " deleted", response.getHeader());
     }
 }

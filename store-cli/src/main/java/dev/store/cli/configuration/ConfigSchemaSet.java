@@ -8,10 +8,10 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.Input;
 import dev.store.cli.command.Listing;
 import dev.store.cli.command.OperationIds;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -75,7 +75,7 @@ final class ConfigSchemaSet extends CallCommand {
         if (dryRun) {
             return violations(response);
         }
-        return printChange("schema of " + target + " set", response.getHeader());
+        return printConfirmation("schema of " + target + " set", response.getHeader());
     }
 
     private int violations(ConfigSetSchemaResponse response) throws IOException {

@@ -2,11 +2,11 @@ package dev.store.cli.contexts;
 
 import dev.store.api.files.InputFiles;
 import dev.store.cli.call.Endpoint;
+import dev.store.cli.command.ConnectionConfig;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.Input;
 import dev.store.cli.command.OfflineCommand;
-import dev.store.cli.command.Reach;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
 import dev.store.cli.known.KnownFile;
@@ -105,7 +105,7 @@ final class ContextAdd extends OfflineCommand {
             return token;
         }
         String file = token.substring(1);
-        return InputFiles.isDescriptor(Path.of(file)) ? Input.token(file) : "@" + Reach.absolute(file);
+        return InputFiles.isDescriptor(Path.of(file)) ? Input.token(file) : "@" + ConnectionConfig.absolute(file);
     }
 
     /** Later commands may run in another directory. */
@@ -114,6 +114,6 @@ final class ContextAdd extends OfflineCommand {
             throw new IllegalArgumentException(file + " is a pipe, and a context stores only the names of certificate"
                     + " files; name a regular file, or pass the pipe to each command");
         }
-        return file == null ? null : Reach.absolute(file);
+        return file == null ? null : ConnectionConfig.absolute(file);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.contexts;
 
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.known.KnownCluster;
 import dev.store.cli.known.KnownClusters;
 import dev.store.cli.known.KnownFile;

@@ -2,8 +2,8 @@ package dev.store.cli.demo;
 
 import dev.store.api.client.StoreClient;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.StreamCommand;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -34,7 +34,7 @@ public final class DemoCommand extends StreamCommand {
         }
         Demo.run(
                 client,
-                cluster.reach(context.environment()).variables(),
+                cluster.config(context.environment()).variables(),
                 new PrintWriter(new OutputStreamWriter(context.out(), StandardCharsets.UTF_8)));
         return ExitCode.OK;
     }

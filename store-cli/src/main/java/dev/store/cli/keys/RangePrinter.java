@@ -2,7 +2,7 @@ package dev.store.cli.keys;
 
 import dev.store.api.v1.KeyValue;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;
 import dev.store.cli.print.Text;

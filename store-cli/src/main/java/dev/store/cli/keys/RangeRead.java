@@ -8,7 +8,7 @@ import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 
 /** Reads keys page by page, all at the revision of the first page. */

@@ -1,7 +1,7 @@
 package dev.store.cli.known;
 
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import java.io.IOException;

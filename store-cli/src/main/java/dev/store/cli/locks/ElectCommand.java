@@ -7,7 +7,7 @@ import dev.store.api.locks.Holder;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.Observation;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.util.ArrayList;

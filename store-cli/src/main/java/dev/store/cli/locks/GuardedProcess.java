@@ -3,7 +3,7 @@ package dev.store.cli.locks;
 import dev.store.api.error.StoreException;
 import dev.store.api.locks.HeldLock;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.process.ProcessTree;
 import dev.store.cli.process.UserLocale;
 import java.io.IOException;

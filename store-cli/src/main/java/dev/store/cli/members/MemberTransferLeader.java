@@ -5,7 +5,7 @@ import dev.store.api.v1.TransferLeadershipResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -11,8 +11,8 @@ import dev.store.cli.call.Endpoint;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.Listing;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
@@ -111,7 +111,7 @@ public final class StatusCommand extends CallCommand {
         List<Report> reports = new ArrayList<>();
         List<Endpoint> endpoints = endpoints(calls);
         for (Endpoint endpoint : endpoints) {
-            reports.add(ask(endpoint, cluster.timeoutMillisOfEach(endpoints.size(), USUAL_MILLIS_OF_EACH)));
+            reports.add(ask(endpoint, cluster.timeoutMillisPerMember(endpoints.size(), USUAL_MILLIS_OF_EACH)));
         }
         boolean led = false;
         for (Report report : reports) {

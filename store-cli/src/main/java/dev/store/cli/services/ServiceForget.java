@@ -34,6 +34,6 @@ final class ServiceForget extends CallCommand {
                         .setOperation(OperationIds.next())
                         .setService(service)
                         .build());
-        return printChange("deleted", response.getHeader());
+        return printConfirmation("deleted", response.getHeader());
     }
 }

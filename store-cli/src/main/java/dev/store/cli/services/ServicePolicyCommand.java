@@ -13,8 +13,8 @@ import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.OperationIds;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;
 import java.io.IOException;
@@ -233,7 +233,7 @@ final class ServicePolicyCommand extends CallCommand {
             request.setPolicy(policy);
         }
         SetPolicyResponse response = calls.unary(Methods.setPolicy(), request.build());
-        return printChange(policy == null ? "cleared" : "set", response.getHeader());
+        return printConfirmation(policy == null ? "cleared" : "set", response.getHeader());
     }
 
     private int show(BlockingClient calls) throws IOException {

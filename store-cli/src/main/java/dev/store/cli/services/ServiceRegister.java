@@ -7,10 +7,10 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.text.HostPort;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.Items;
+import dev.store.cli.command.ListOptions;
 import dev.store.cli.command.NamedValues;
 import dev.store.cli.command.StreamCommand;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.locks.HoldingCommand;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
@@ -282,7 +282,7 @@ final class ServiceRegister extends StreamCommand {
         for (Map.Entry<String, Integer> further : ports.entrySet()) {
             made = made.port(further.getKey(), further.getValue());
         }
-        for (String tag : Items.parse("--tag", tags)) {
+        for (String tag : ListOptions.parse("--tag", tags)) {
             made = made.tag(tag);
         }
         for (String check : checks) {

@@ -7,10 +7,10 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.Items;
+import dev.store.cli.command.ListOptions;
 import dev.store.cli.command.Listing;
 import dev.store.cli.command.NamedValues;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
 import java.io.IOException;
 import java.util.List;
@@ -114,7 +114,7 @@ final class ServiceResolve extends CallCommand {
         ResolveRequest.Builder request = ResolveRequest.newBuilder()
                 .setNamespace(namespace())
                 .setService(service)
-                .addAllTags(Items.parse("--tag", tags))
+                .addAllTags(ListOptions.parse("--tag", tags))
                 .setVersion(version)
                 .setZone(zone)
                 .setRegion(region)

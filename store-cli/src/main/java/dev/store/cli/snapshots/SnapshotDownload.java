@@ -2,8 +2,8 @@ package dev.store.cli.snapshots;
 
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Text;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.store.cli.snapshots;
 
 import dev.store.api.files.InputFiles;
 import dev.store.api.files.PrivateFiles;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;

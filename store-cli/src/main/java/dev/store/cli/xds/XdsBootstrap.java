@@ -5,11 +5,11 @@ import dev.store.api.v1.XdsClientType;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.ConnectionConfig;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.ExitCode;
 import dev.store.cli.command.NamedValues;
-import dev.store.cli.command.Reach;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,7 +144,7 @@ final class XdsBootstrap extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        Map<String, String> security = cluster.reach(context.environment()).variables();
+        Map<String, String> security = cluster.config(context.environment()).variables();
         XdsBootstrapRequest request = XdsBootstrapRequest.newBuilder()
                 .setType(client.type)
                 .setNode(node.isEmpty() ? context.environment().getOrDefault("HOSTNAME", "app") : node)
@@ -152,14 +152,14 @@ final class XdsBootstrap extends CallCommand {
                 .setZone(zone)
                 .setRegion(region)
                 .addAllEndpoints(members)
-                .setCaFile(Reach.absolute(security.getOrDefault("STORE_CA", "")))
-                .setCertFile(Reach.absolute(security.getOrDefault("STORE_CERT", "")))
-                .setKeyFile(Reach.absolute(security.getOrDefault("STORE_KEY", "")))
+                .setCaFile(ConnectionConfig.absolute(security.getOrDefault("STORE_CA", "")))
+                .setCertFile(ConnectionConfig.absolute(security.getOrDefault("STORE_CERT", "")))
+                .setKeyFile(ConnectionConfig.absolute(security.getOrDefault("STORE_KEY", "")))
                 .setListen(listen)
                 .addAllServices(services)
-                .setAppCertFile(Reach.absolute(certificate))
-                .setAppKeyFile(Reach.absolute(key))
-                .setAppCaFile(Reach.absolute(authorities))
+                .setAppCertFile(ConnectionConfig.absolute(certificate))
+                .setAppKeyFile(ConnectionConfig.absolute(key))
+                .setAppCaFile(ConnectionConfig.absolute(authorities))
                 .setRefreshMs(Durations.parseMillis("--app-refresh", refresh))
                 .setServes(serves)
                 .putAllLabels(labels)

@@ -31,7 +31,7 @@ import dev.store.api.v1.LogoutResponse;
 import dev.store.api.v1.WhoAmIResponse;
 import dev.store.cli.CommandRun;
 import dev.store.cli.ScriptedMember;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

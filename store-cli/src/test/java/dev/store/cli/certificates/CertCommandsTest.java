@@ -9,7 +9,7 @@ import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeyValue;
 import dev.store.cli.CommandRun;
 import dev.store.cli.ScriptedMember;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import io.grpc.TlsServerCredentials;
 import io.grpc.TlsServerCredentials.ClientAuth;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.cli.CommandRun;
-import dev.store.cli.command.ExitCode;
-import dev.store.cli.command.LocalFailure;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -67,27 +67,27 @@ class CallbackLockTest {
     }
 
     @BeforeEach
-    void prefer() {
+    void registerProvider() {
         ManagedChannelRegistry.getDefaultRegistry().register(first);
     }
 
     @AfterEach
-    void forget() {
+    void deregisterProvider() {
         ManagedChannelRegistry.getDefaultRegistry().deregister(first);
     }
 
     @Test
-    void whoHoldsALockMayCallWhileAnAnswerWaitsForThatLock() throws IOException {
+    void aLockHolderCanCallWhileACallbackWaitsForThatLock() throws IOException {
         Object lock = new Object();
         CountDownLatch listening = new CountDownLatch(1);
-        CountDownLatch answered = new CountDownLatch(1);
+        CountDownLatch responded = new CountDownLatch(1);
         try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getGetMethod(), request -> {
                     await(listening);
                     return GetResponse.getDefaultInstance();
                 }));
                 StoreClient client = StoreClient.connect(member.endpoint())) {
             CompletableFuture<Void> waiting = client.kv().get("a").thenRun(() -> {
-                answered.countDown();
+                responded.countDown();
                 synchronized (lock) {
                     assertThat(Thread.holdsLock(lock)).isTrue();
                 }
@@ -95,7 +95,7 @@ class CallbackLockTest {
             CompletableFuture<Boolean> calling = CompletableFuture.supplyAsync(() -> {
                 synchronized (lock) {
                     listening.countDown();
-                    await(answered);
+                    await(responded);
                     return client.kv().get("b").isCancelled();
                 }
             });

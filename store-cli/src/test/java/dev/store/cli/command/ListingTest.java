@@ -43,7 +43,7 @@ class ListingTest {
     }
 
     @Test
-    void nothingToListIsSaidBesideTheOutputAndIsAnEmptyArray() throws IOException {
+    void anEmptyListingPrintsANoteOrAnEmptyArray() throws IOException {
         CommandRun run = new CommandRun();
 
         assertThat(printed(run, false, List.of())).isEmpty();

@@ -3,7 +3,7 @@ package dev.store.cli.contexts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.cli.CommandRun;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

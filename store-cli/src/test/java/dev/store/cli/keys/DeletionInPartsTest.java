@@ -18,7 +18,7 @@ import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.cli.CommandRun;
 import dev.store.cli.ScriptedMember;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;

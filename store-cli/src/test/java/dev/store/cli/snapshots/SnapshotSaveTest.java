@@ -12,7 +12,7 @@ import dev.store.api.v1.SnapshotHead;
 import dev.store.cli.CommandRun;
 import dev.store.cli.NamedPipe;
 import dev.store.cli.ScriptedMember;
-import dev.store.cli.command.ExitCode;
+import dev.store.cli.error.ExitCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

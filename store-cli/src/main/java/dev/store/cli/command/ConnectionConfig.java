@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the user specifies members that are not in the current context, that context is ignored unless it is selected
  * explicitly. This prevents its token from being sent to another cluster.
  */
-public final class Reach {
+public final class ConnectionConfig {
     private static final String ENDPOINTS_DEFAULT = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420";
     private static final String SYSTEM = "system";
     private static final String TOKEN = "STORE_TOKEN";
@@ -31,13 +31,13 @@ public final class Reach {
     private final String endpoints;
     private final Map<String, String> security = new LinkedHashMap<>();
 
-    private Reach(KnownFile file, String context, String endpoints) {
+    private ConnectionConfig(KnownFile file, String context, String endpoints) {
         this.file = file;
         this.context = context;
         this.endpoints = endpoints;
     }
 
-    static Reach of(@Nullable String endpoints, SecurityOptions options, Map<String, String> environment) {
+    static ConnectionConfig of(@Nullable String endpoints, SecurityOptions options, Map<String, String> environment) {
         String explicit = endpoints != null ? endpoints : environment.get("STORE_ENDPOINTS");
         if (explicit != null && explicit.isBlank()) {
             // For example, STORE_ENDPOINTS=${UNSET}. A request for another cluster must not go to the local one.
@@ -53,16 +53,16 @@ public final class Reach {
             used = "";
             cluster = KnownCluster.unknown();
         }
-        String its = cluster.get(KnownCluster.ENDPOINTS);
-        Reach reach = new Reach(file, used, explicit != null ? explicit : its.isEmpty() ? ENDPOINTS_DEFAULT : its);
-        reach.set("STORE_CA", options.ca, environment, reach.file(cluster, KnownCluster.CA));
-        boolean ownCert = reach.set("STORE_CERT", options.cert, environment, reach.file(cluster, KnownCluster.CERT));
+        String contextEndpoints = cluster.get(KnownCluster.ENDPOINTS);
+        ConnectionConfig config = new ConnectionConfig(file, used, explicit != null ? explicit : contextEndpoints.isEmpty() ? ENDPOINTS_DEFAULT : contextEndpoints);
+        config.set("STORE_CA", options.ca, environment, config.file(cluster, KnownCluster.CA));
+        boolean ownCert = config.set("STORE_CERT", options.cert, environment, config.file(cluster, KnownCluster.CERT));
         // The context's key does not match an explicitly given certificate.
-        reach.set("STORE_KEY", options.key, environment, ownCert ? "" : reach.file(cluster, KnownCluster.KEY));
-        reach.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(KnownCluster.SERVER_NAME));
+        config.set("STORE_KEY", options.key, environment, ownCert ? "" : config.file(cluster, KnownCluster.KEY));
+        config.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(KnownCluster.SERVER_NAME));
         // An explicitly given certificate replaces the identity of the context's token.
-        reach.set(TOKEN, options.token, environment, ownCert ? "" : reach.file(cluster, KnownCluster.TOKEN));
-        return reach;
+        config.set(TOKEN, options.token, environment, ownCert ? "" : config.file(cluster, KnownCluster.TOKEN));
+        return config;
     }
 
     private static boolean covers(KnownCluster cluster, String explicit) {
@@ -91,10 +91,10 @@ public final class Reach {
         if (value.isEmpty() || (token && !value.startsWith("@")) || value.equals(SYSTEM)) {
             return value;
         }
-        Path folder = file.folder();
+        Path directory = file.folder();
         String path = token ? value.substring(1) : value;
         return (token ? "@" : "")
-                + (folder == null ? path : folder.resolve(path).toString());
+                + (directory == null ? path : directory.resolve(path).toString());
     }
 
     /** Makes a path absolute. An empty string and {@code system} are returned unchanged. */
@@ -122,16 +122,16 @@ public final class Reach {
     }
 
     /** Loads the TLS files and the token for the minimal client that short commands use. */
-    Credentials approach(Context around) {
+    Credentials credentials(Context commandContext) {
         if (security.isEmpty()) {
             return Credentials.PLAIN;
         }
         String token = security.getOrDefault(TOKEN, "");
         TlsFiles tls = security.size() == (token.isEmpty() ? 0 : 1) ? null : tls();
         if (tls != null) {
-            tls.certificate().ifPresent(own -> LastDays.warn(own, security.get("STORE_CERT"), file, around));
+            tls.certificate().ifPresent(own -> CertificateExpiryWarning.warn(own, security.get("STORE_CERT"), file, commandContext));
         }
-        return new Credentials(tls, security.get("STORE_SERVER_NAME"), token.isEmpty() ? null : proof(token));
+        return new Credentials(tls, security.get("STORE_SERVER_NAME"), token.isEmpty() ? null : resolveToken(token));
     }
 
     private TlsFiles tls() {
@@ -145,7 +145,7 @@ public final class Reach {
         return path == null ? null : Path.of(path);
     }
 
-    private static String proof(String token) {
+    private static String resolveToken(String token) {
         return token.startsWith("@") ? Input.token(token.substring(1)) : TokenText.checked(token, "token");
     }
 }

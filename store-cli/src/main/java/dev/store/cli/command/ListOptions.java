@@ -4,8 +4,8 @@ import dev.store.api.text.ListText;
 import java.util.List;
 
 /** Parses list options, which may be repeated, comma-separated, or both. */
-public final class Items {
-    private Items() {}
+public final class ListOptions {
+    private ListOptions() {}
 
     /**
      * Returns the items of all occurrences of an option.

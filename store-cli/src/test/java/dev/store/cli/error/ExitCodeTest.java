@@ -1,4 +1,4 @@
-package dev.store.cli.command;
+package dev.store.cli.error;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ExitCodeTest {
     @ParameterizedTest
     @EnumSource
-    void whatMayBeRetriedWithoutDoubtIsUnavailable(ErrorCode code) {
+    void retryableDefiniteErrorsMapToUnavailable(ErrorCode code) {
         int exitCode = ExitCode.of(code);
 
         assertThat(exitCode).isBetween(ExitCode.NO, ExitCode.DENIED);

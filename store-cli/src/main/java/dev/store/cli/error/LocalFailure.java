@@ -1,4 +1,4 @@
-package dev.store.cli.command;
+package dev.store.cli.error;
 
 /** An error that the CLI itself detects, with a hint and an exit code. */
 public final class LocalFailure extends RuntimeException {

@@ -1,4 +1,4 @@
-package dev.store.cli.command;
+package dev.store.cli.error;
 
 import dev.store.api.error.ErrorCode;
 

@@ -11,16 +11,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Warns once a day during the last two weeks before the user's client certificate expires. */
-final class LastDays {
-    private static final Duration WARNED_BEFORE = Duration.ofDays(14);
-    private static final Duration BETWEEN_WARNINGS = Duration.ofDays(1);
+final class CertificateExpiryWarning {
+    private static final Duration WARNING_PERIOD = Duration.ofDays(14);
+    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
-    private LastDays() {}
+    private CertificateExpiryWarning() {}
 
-    static void warn(X509Certificate certificate, @Nullable String path, KnownFile beside, Context context) {
+    static void warn(X509Certificate certificate, @Nullable String path, KnownFile contextsFile, Context context) {
         Duration left =
                 Duration.between(Instant.now(), certificate.getNotAfter().toInstant());
-        if (left.compareTo(WARNED_BEFORE) < 0 && isDue(beside.folder())) {
+        if (left.compareTo(WARNING_PERIOD) < 0 && isDue(contextsFile.folder())) {
             context.err()
                     .println("store: your certificate " + path + " expires in " + left.toDays()
                             + " days; if `store cert` issued it, run `store cert renew`");
@@ -31,22 +31,22 @@ final class LastDays {
      * Returns whether the last warning is at least a day old. If the time cannot be saved, returns false, because no
      * warning is better than one on every command.
      */
-    private static boolean isDue(@Nullable Path folder) {
-        if (folder == null) {
+    private static boolean isDue(@Nullable Path directory) {
+        if (directory == null) {
             return false;
         }
-        Path mark = folder.resolve("certificate-warning");
+        Path mark = directory.resolve("certificate-warning");
         Instant now = Instant.now();
         try {
             if (Files.exists(mark)) {
                 if (Duration.between(Files.getLastModifiedTime(mark).toInstant(), now)
-                                .compareTo(BETWEEN_WARNINGS)
+                                .compareTo(WARNING_INTERVAL)
                         < 0) {
                     return false;
                 }
                 Files.setLastModifiedTime(mark, FileTime.from(now));
             } else {
-                Files.createDirectories(folder);
+                Files.createDirectories(directory);
                 Files.createFile(mark);
             }
             return true;

@@ -11,11 +11,11 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 import picocli.CommandLine;
 
 /** Checks that options and environment variables accept the shared formats of durations, addresses and lists. */
-class SpellingsTest {
+class ValueFormatsTest {
     /** The tests of the Java client, of configuration content and of node settings use the same table. */
     @ParameterizedTest
     @CsvFileSource(files = "../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
-    void optionsAndTheEnvironmentAreReadAsEverythingIs(String kind, String typed, String meaning) {
+    void optionsAndVariablesAcceptTheSharedFormats(String kind, String typed, String meaning) {
         String text = typed.replace("\\n", "\n");
         switch (kind) {
             case "time" ->
@@ -25,7 +25,7 @@ class SpellingsTest {
                 check(meaning, () -> text(options().endpoints(Map.of("STORE_ENDPOINTS", text))));
             }
             case "list" -> {
-                check(meaning, () -> String.join(" ", Items.parse("--tag", List.of(text))));
+                check(meaning, () -> String.join(" ", ListOptions.parse("--tag", List.of(text))));
                 check(meaning, () -> text(options("--endpoints", text).endpoints(Map.of()))
                         .replace(":7400", ""));
             }

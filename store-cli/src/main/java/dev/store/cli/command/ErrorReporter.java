@@ -3,12 +3,14 @@ package dev.store.cli.command;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.tls.TlsTrouble;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 
 /** Runs a command and converts its exceptions into an error message, a hint and an exit code. */
-public final class Guard {
-    private Guard() {}
+public final class ErrorReporter {
+    private ErrorReporter() {}
 
     /** The body of a command. */
     public interface Action {
