@@ -36,7 +36,7 @@ final class ConfigDelete extends CallCommand {
     Long expect;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     ConfigDelete(Context context) {
         super(context);
@@ -50,8 +50,8 @@ final class ConfigDelete extends CallCommand {
         ConfigDeleteRequest.Builder request = ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
-                .setAuthor(words.author(context))
-                .setComment(words.comment);
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment);
         for (String entry : entries) {
             ConfigDeletion.Builder deletion = ConfigDeletion.newBuilder().setKey(ConfigText.key(entry));
             if (expect != null) {

@@ -32,7 +32,7 @@ final class ConfigExport extends CallCommand {
             index = "0",
             paramLabel = "DIR",
             description = "Target directory. It must be new or empty, unless you pass --overwrite.")
-    String folder = "";
+    String directory = "";
 
     @Option(names = "--group", paramLabel = "GROUP", order = 1, description = "Export only this group.")
     String group = "";
@@ -46,7 +46,7 @@ final class ConfigExport extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        ConfigFolder target = new ConfigFolder(Path.of(folder));
+        ExportDirectory target = new ExportDirectory(Path.of(directory));
         target.prepare(overwrite);
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
@@ -57,7 +57,7 @@ final class ConfigExport extends CallCommand {
         while (more) {
             ConfigListResponse page = calls.unary(ConfigMethods.list(), request.build());
             for (ConfigEntry entry : page.getEntriesList()) {
-                target.write(whole(calls, entry));
+                target.write(withContent(calls, entry));
                 request.setAfter(entry.getKey());
                 count++;
             }
@@ -70,16 +70,16 @@ final class ConfigExport extends CallCommand {
                 json()
                         ? new Json()
                                 .object()
-                                .field("folder", folder)
+                                .field("folder", directory)
                                 .field("entries", count)
                                 .endObject()
                                 .take()
-                        : "exported " + Text.count(count, "entry", "entries") + " to " + folder);
+                        : "exported " + Text.count(count, "entry", "entries") + " to " + directory);
         return ExitCode.OK;
     }
 
     /** Fetches the content if it is missing. Members of an earlier version list entries without it. */
-    private ConfigEntry whole(BlockingClient calls, ConfigEntry entry) throws IOException {
+    private ConfigEntry withContent(BlockingClient calls, ConfigEntry entry) throws IOException {
         return entry.getContent().size() == entry.getSizeBytes()
                 ? entry
                 : calls.unary(

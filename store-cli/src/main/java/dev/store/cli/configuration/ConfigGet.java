@@ -90,7 +90,7 @@ final class ConfigGet extends CallCommand {
             content.writeTo(context.out());
             return ExitCode.OK;
         }
-        String text = ConfigText.safe(context, content.toStringUtf8());
+        String text = ConfigText.escapeForTerminal(context, content.toStringUtf8());
         context.print(text.endsWith("\n") ? text : text + "\n");
         return ExitCode.OK;
     }

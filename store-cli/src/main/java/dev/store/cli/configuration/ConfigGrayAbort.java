@@ -19,6 +19,6 @@ final class ConfigGrayAbort extends ConfigGrayChange {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        return print(entry, calls.unary(ConfigMethods.abortGray(), end(entry)), "aborted");
+        return print(entry, calls.unary(ConfigMethods.abortGray(), endRequest(entry)), "aborted");
     }
 }

@@ -16,28 +16,28 @@ import picocli.CommandLine.Mixin;
 @Command
 abstract class ConfigGrayChange extends CallCommand {
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     ConfigGrayChange(Context context) {
         super(context);
     }
 
-    final ConfigStartGrayRequest.Builder begin(ConfigGrayRuleOptions rule) {
+    final ConfigStartGrayRequest.Builder startRequest(ConfigGrayRuleOptions rule) {
         return ConfigStartGrayRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setRule(rule.rule())
-                .setAuthor(words.author(context))
-                .setComment(words.comment);
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment);
     }
 
-    final ConfigEndGrayRequest end(String entry) {
+    final ConfigEndGrayRequest endRequest(String entry) {
         return ConfigEndGrayRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setKey(ConfigText.key(entry))
-                .setAuthor(words.author(context))
-                .setComment(words.comment)
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment)
                 .build();
     }
 

@@ -45,12 +45,12 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     protected int run(BlockingClient calls) throws IOException {
         long millis = wait == null ? 0 : Durations.parseMillis("--wait", wait);
         long deadline = System.nanoTime() + millis * 1_000_000;
-        Receipts receipts = new Receipts(calls, namespace(), entry);
+        RolloutStatus receipts = new RolloutStatus(calls, namespace(), entry);
         String late = millis > 0 ? receipts.await(deadline, true) : "";
         if (!late.isEmpty()) {
             throw new StoreException(ErrorCode.DEADLINE_EXCEEDED, "nothing was promoted; " + late);
         }
-        ConfigGrayResponse response = calls.unary(ConfigMethods.promoteGray(), end(entry));
+        ConfigGrayResponse response = calls.unary(ConfigMethods.promoteGray(), endRequest(entry));
         int code = print(entry, response, "promoted");
         late = millis > 0 ? receipts.await(deadline, false) : "";
         if (late.isEmpty()) {

@@ -26,7 +26,7 @@ final class ConfigGrayRuleCommand extends ConfigGrayChange {
     protected int run(BlockingClient calls) throws IOException {
         ConfigGrayResponse response = calls.unary(
                 ConfigMethods.startGray(),
-                begin(rule).setKey(ConfigText.key(entry)).build());
+                startRequest(rule).setKey(ConfigText.key(entry)).build());
         return print(entry, response, "gray");
     }
 }

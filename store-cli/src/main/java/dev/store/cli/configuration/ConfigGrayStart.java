@@ -38,7 +38,7 @@ final class ConfigGrayStart extends ConfigGrayChange {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        ConfigStartGrayRequest.Builder request = begin(rule);
+        ConfigStartGrayRequest.Builder request = startRequest(rule);
         ConfigDraft draft = options.draft(context, target.entry, target.content);
         ConfigGrayResponse response =
                 calls.unary(ConfigMethods.startGray(), request.setDraft(draft).build());

@@ -67,7 +67,7 @@ public final class ConfigHistory extends CallCommand {
                 .field(ConfigText::fields)
                 .cell("VERSION", version -> version.getVersion() + (version.getVersion() == newest ? " *" : ""))
                 .cell("WHEN", version -> Text.time(version.getPublishedAtMs()))
-                .cell("WHO", ConfigText::who)
+                .cell("WHO", ConfigText::authorAndPrincipal)
                 .cell("FROM", version -> ConfigText.origin(version).from())
                 .cell("HOW", ConfigText::cause)
                 .cell("SIZE", version -> Text.bytes(version.getSizeBytes()))

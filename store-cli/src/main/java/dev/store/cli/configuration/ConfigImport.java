@@ -50,13 +50,13 @@ final class ConfigImport extends CallCommand {
             index = "0",
             paramLabel = "DIR",
             description = "Directory in the format of `store config export`. The manifest is optional.")
-    String folder = "";
+    String directory = "";
 
     @Option(names = "--dry-run", order = 1, description = "Only validate, and show what would change.")
     boolean dryRun;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     ConfigImport(Context context) {
         super(context);
@@ -64,12 +64,12 @@ final class ConfigImport extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        ConfigFolder source = new ConfigFolder(Path.of(folder));
+        ExportDirectory source = new ExportDirectory(Path.of(directory));
         List<List<ConfigDraft>> releases = batches(source.read());
-        tell("skipped", source.leftOut(), "GROUP/NAME files");
-        tell("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");
+        warnAboutFiles("skipped", source.skipped(), "GROUP/NAME files");
+        warnAboutFiles("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");
         if (releases.isEmpty()) {
-            throw new IllegalArgumentException("directory: " + folder + " has no entries (expected: GROUP/NAME files)");
+            throw new IllegalArgumentException("directory: " + directory + " has no entries (expected: GROUP/NAME files)");
         }
         if (releases.size() > 1) {
             context.err()
@@ -97,7 +97,7 @@ final class ConfigImport extends CallCommand {
         return ExitCode.OK;
     }
 
-    private void tell(String what, List<String> files, String expected) {
+    private void warnAboutFiles(String what, List<String> files, String expected) {
         for (String file : files.subList(0, Math.min(files.size(), NAMED_FILES))) {
             context.err()
                     .println("store: " + what + ": " + file
@@ -146,8 +146,8 @@ final class ConfigImport extends CallCommand {
                         .setNamespace(namespace())
                         .setOperation(OperationIds.next())
                         .addAllDrafts(drafts)
-                        .setAuthor(words.author(context))
-                        .setComment(words.comment)
+                        .setAuthor(authorOptions.author(context))
+                        .setComment(authorOptions.comment)
                         .setDryRun(dry)
                         .build());
     }

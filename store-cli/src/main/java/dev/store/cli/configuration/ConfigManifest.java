@@ -29,11 +29,11 @@ final class ConfigManifest {
     static final String PART = NAME + ".part";
     private static final int BYTES_MAX = 64 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final List<String> entries = new ArrayList<>();
 
-    ConfigManifest(Path folder) {
-        this.folder = folder;
+    ConfigManifest(Path directory) {
+        this.directory = directory;
     }
 
     void add(String file, ConfigEntry entry) {
@@ -57,14 +57,14 @@ final class ConfigManifest {
     }
 
     void write() throws IOException {
-        Path part = folder.resolve(PART);
+        Path part = directory.resolve(PART);
         String text = "{\"format\":1,\"entries\":[" + String.join(",", entries) + "]}\n";
         PrivateFiles.write(part, text.getBytes(StandardCharsets.UTF_8));
-        Files.move(part, folder.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(part, directory.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
     }
 
     boolean exists() {
-        return Files.exists(folder.resolve(NAME));
+        return Files.exists(directory.resolve(NAME));
     }
 
     /** Returns the drafts by file name, without content. The map is empty if there is no manifest. */
@@ -93,7 +93,7 @@ final class ConfigManifest {
     /** Returns the manifest's entries as JSON objects. */
     List<JsonObject> read() throws IOException {
         List<JsonObject> found = new ArrayList<>();
-        Path file = folder.resolve(NAME);
+        Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {
             return found;
         }

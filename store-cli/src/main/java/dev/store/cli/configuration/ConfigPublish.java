@@ -56,7 +56,7 @@ final class ConfigPublish extends CallCommand {
     boolean dryRun;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     ConfigPublish(Context context) {
         super(context);
@@ -68,8 +68,8 @@ final class ConfigPublish extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .addDrafts(options.draft(context, target.entry, target.content))
-                .setAuthor(words.author(context))
-                .setComment(words.comment)
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment)
                 .setForce(force)
                 .setDryRun(dryRun);
         for (Map.Entry<String, String> other : with.entrySet()) {

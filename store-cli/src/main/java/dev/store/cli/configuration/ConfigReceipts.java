@@ -43,8 +43,8 @@ final class ConfigReceipts extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        Receipts receipts = new Receipts(calls, namespace(), entry);
-        ConfigReceiptsResponse response = receipts.now();
+        RolloutStatus receipts = new RolloutStatus(calls, namespace(), entry);
+        ConfigReceiptsResponse response = receipts.fetch();
         Listing<ConfigReceipt> listing = listing("receipts", COLUMNS);
         listing.add(response.getReceiptsList());
         listing.print("no subscribers", document -> {
@@ -55,7 +55,7 @@ final class ConfigReceipts extends CallCommand {
         if (response.getSilentMembersCount() > 0 && !json()) {
             context.err().println("store: no response from " + String.join(", ", response.getSilentMembersList()));
         }
-        return Receipts.behind(response, false).isEmpty() && response.getSilentMembersCount() == 0
+        return RolloutStatus.behind(response, false).isEmpty() && response.getSilentMembersCount() == 0
                 ? ExitCode.OK
                 : ExitCode.NO;
     }

@@ -39,7 +39,7 @@ final class ConfigRollback extends CallCommand {
     Long expect;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     ConfigRollback(Context context) {
         super(context);
@@ -52,8 +52,8 @@ final class ConfigRollback extends CallCommand {
                 .setOperation(OperationIds.next())
                 .setKey(ConfigText.key(entry))
                 .setToVersion(version)
-                .setAuthor(words.author(context))
-                .setComment(words.comment);
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment);
         if (expect != null) {
             request.setExpectedVersion(expect);
         }

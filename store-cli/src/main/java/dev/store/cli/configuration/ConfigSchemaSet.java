@@ -50,7 +50,7 @@ final class ConfigSchemaSet extends CallCommand {
     boolean dryRun;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     ConfigSchemaSet(Context context) {
         super(context);
@@ -68,8 +68,8 @@ final class ConfigSchemaSet extends CallCommand {
                         .setSchema(Input.file(context, file, Limits.CONFIG_SCHEMA_BYTES))
                         .setForce(force)
                         .setDryRun(dryRun)
-                        .setAuthor(words.author(context))
-                        .setComment(words.comment)
+                        .setAuthor(authorOptions.author(context))
+                        .setComment(authorOptions.comment)
                         .build());
         ContentWarnings.fromServer(context, response.getWarningsList());
         if (dryRun) {

@@ -75,7 +75,7 @@ public final class ConfigText {
     }
 
     /** Formats the self-declared author of a version together with the authenticated principal. */
-    public static String who(ConfigEntry entry) {
+    public static String authorAndPrincipal(ConfigEntry entry) {
         String principal = origin(entry).principal();
         return entry.getAuthor().isEmpty() ? principal : entry.getAuthor() + " (" + principal + ")";
     }
@@ -100,17 +100,17 @@ public final class ConfigText {
     }
 
     /** Escapes control characters if standard output is a terminal. */
-    public static String safe(Context context, String text) {
+    public static String escapeForTerminal(Context context, String text) {
         return context.terminal().out() ? Text.harmless(text) : text;
     }
 
     /** Prints a unified diff, in colour on a terminal. */
     public static void printDiff(Context context, String unified) throws IOException {
         if (!context.terminal().colours()) {
-            context.print(safe(context, unified));
+            context.print(escapeForTerminal(context, unified));
             return;
         }
-        for (String line : safe(context, unified).split("\n", -1)) {
+        for (String line : escapeForTerminal(context, unified).split("\n", -1)) {
             if (!line.isEmpty()) {
                 context.println(colour(line) + line + PLAIN);
             }

@@ -73,7 +73,7 @@ final class ConfigWatch extends StreamCommand {
     protected int run(StoreClient client) throws IOException {
         Printer printer = new Printer();
         try (ConfigSubscriber subscriber = plan(client).start(printer)) {
-            printer.awaitBegun(subscriber);
+            printer.awaitStarted(subscriber);
             printer.done.join();
             return ExitCode.OK;
         } catch (CompletionException e) {
@@ -96,11 +96,11 @@ final class ConfigWatch extends StreamCommand {
         for (String group : groups) {
             plan = plan.group(group);
         }
-        Identity who = Identity.of(identity.id == null ? "" : identity.id);
+        Identity subscriberIdentity = Identity.of(identity.id == null ? "" : identity.id);
         for (Map.Entry<String, String> label : identity.labels.entrySet()) {
-            who = who.label(label.getKey(), label.getValue());
+            subscriberIdentity = subscriberIdentity.label(label.getKey(), label.getValue());
         }
-        return plan.as(identity.address == null ? who : who.address(identity.address));
+        return plan.as(identity.address == null ? subscriberIdentity : subscriberIdentity.address(identity.address));
     }
 
     /** Prints versions to standard output, and connection errors to standard error. */
@@ -110,7 +110,7 @@ final class ConfigWatch extends StreamCommand {
         private volatile boolean begun;
         private long printed;
 
-        void awaitBegun(ConfigSubscriber subscriber) {
+        void awaitStarted(ConfigSubscriber subscriber) {
             try {
                 CompletableFuture.anyOf(subscriber.begun(), done)
                         .orTimeout(cluster.timeoutMillis(), java.util.concurrent.TimeUnit.MILLISECONDS)
@@ -177,7 +177,7 @@ final class ConfigWatch extends StreamCommand {
         if (version.deleted()) {
             return head + " deleted\n";
         }
-        String text = ConfigText.safe(context, version.text());
+        String text = ConfigText.escapeForTerminal(context, version.text());
         return head + "\n" + text + (text.endsWith("\n") || text.isEmpty() ? "" : "\n");
     }
 

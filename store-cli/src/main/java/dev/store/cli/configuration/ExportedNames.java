@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  * or Windows, whose file systems are case-insensitive.
  */
 final class ExportedNames {
-    private final Map<String, String> foldersByGroup = new HashMap<>();
+    private final Map<String, String> directoriesByGroup = new HashMap<>();
     private final Map<String, String> earlierFiles = new HashMap<>();
     private final Set<String> taken = new HashSet<>(List.of(ConfigManifest.NAME, ConfigManifest.PART));
 
     /** Records a file of the export that is being overwritten, so that its group keeps the same directory. */
     void earlier(String group, String file) {
-        earlierFiles.put(foldedInItsFolder(file), file);
-        String folder = file.substring(0, Math.max(0, file.indexOf('/')));
-        if ((folder.equals(group) || folder.startsWith(group + "~")) && taken.add(folded(folder))) {
-            foldersByGroup.put(group, folder);
+        earlierFiles.put(foldedInItsDirectory(file), file);
+        String directory = file.substring(0, Math.max(0, file.indexOf('/')));
+        if ((directory.equals(group) || directory.startsWith(group + "~")) && taken.add(folded(directory))) {
+            directoriesByGroup.put(group, directory);
         }
     }
 
     /** Reserves a new name of the form {@code DIRECTORY/FILE}. */
-    String take(ConfigKey key, ConfigType type) {
-        String folder = foldersByGroup.computeIfAbsent(key.getGroup(), group -> free(group, group + "~"));
-        return free(folder + "/" + fileName(key.getName(), type), folder + "/" + key.getName() + ".entry-");
+    String reserve(ConfigKey key, ConfigType type) {
+        String directory = directoriesByGroup.computeIfAbsent(key.getGroup(), group -> unusedName(group, group + "~"));
+        return unusedName(directory + "/" + fileName(key.getName(), type), directory + "/" + key.getName() + ".entry-");
     }
 
     /**
@@ -39,11 +39,11 @@ final class ExportedNames {
      */
     @Nullable
     String earlierInAnotherCase(String file) {
-        String before = earlierFiles.get(foldedInItsFolder(file));
+        String before = earlierFiles.get(foldedInItsDirectory(file));
         return file.equals(before) ? null : before;
     }
 
-    private String free(String wanted, String numbered) {
+    private String unusedName(String wanted, String numbered) {
         String name = wanted;
         for (int number = 2; !taken.add(folded(name)); number++) {
             name = numbered + number;
@@ -56,7 +56,7 @@ final class ExportedNames {
         return ConfigText.typeOf(name) == type && name.contains(".") ? name : name + "." + extension;
     }
 
-    private static String foldedInItsFolder(String file) {
+    private static String foldedInItsDirectory(String file) {
         int name = file.indexOf('/') + 1;
         return file.substring(0, name) + folded(file.substring(name));
     }

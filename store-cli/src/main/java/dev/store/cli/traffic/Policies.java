@@ -90,7 +90,7 @@ final class Policies {
                 command.context.println(service + " version " + outcome.getVersion() + ", revision " + revision);
             }
             for (String note : notes.getOrDefault(service, List.of())) {
-                command.context.println("  note: " + ConfigText.safe(command.context, note));
+                command.context.println("  note: " + ConfigText.escapeForTerminal(command.context, note));
             }
         }
     }

@@ -14,7 +14,7 @@ import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
-import dev.store.cli.configuration.ConfigWords;
+import dev.store.cli.configuration.ChangeAuthorOptions;
 import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -62,7 +62,7 @@ final class TrafficApply extends CallCommand {
     boolean dryRun;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions words = new ChangeAuthorOptions();
 
     TrafficApply(Context context) {
         super(context);

@@ -8,7 +8,7 @@ import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
-import dev.store.cli.configuration.ConfigWords;
+import dev.store.cli.configuration.ChangeAuthorOptions;
 import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.List;
@@ -27,7 +27,7 @@ final class TrafficDelete extends CallCommand {
     List<String> services = List.of();
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions words = new ChangeAuthorOptions();
 
     TrafficDelete(Context context) {
         super(context);

@@ -154,7 +154,7 @@ final class TrafficExplain extends CallCommand {
         }
         response.getNotesList()
                 .forEach(note -> text.append("note: ").append(note).append('\n'));
-        context.print(ConfigText.safe(context, text.toString()));
+        context.print(ConfigText.escapeForTerminal(context, text.toString()));
     }
 
     private String json(TrafficExplainResponse response) {

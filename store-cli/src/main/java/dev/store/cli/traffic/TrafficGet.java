@@ -58,7 +58,7 @@ final class TrafficGet extends CallCommand {
                     .take());
             return ExitCode.OK;
         }
-        String text = ConfigText.safe(context, entry.getContent().toStringUtf8());
+        String text = ConfigText.escapeForTerminal(context, entry.getContent().toStringUtf8());
         context.print(text.isEmpty() || text.endsWith("\n") ? text : text + "\n");
         return ExitCode.OK;
     }

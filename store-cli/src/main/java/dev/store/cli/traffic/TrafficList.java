@@ -30,7 +30,7 @@ final class TrafficList extends CallCommand {
             .cell("VERSION", entry -> Long.toString(entry.getVersion()))
             .rightAligned()
             .cell("PUBLISHED", entry -> Text.time(entry.getPublishedAtMs()))
-            .cell("WHO", ConfigText::who)
+            .cell("WHO", ConfigText::authorAndPrincipal)
             .cell("WHY", ConfigEntry::getComment)
             .flexible();
 

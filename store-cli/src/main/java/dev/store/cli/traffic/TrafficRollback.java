@@ -10,7 +10,7 @@ import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
-import dev.store.cli.configuration.ConfigWords;
+import dev.store.cli.configuration.ChangeAuthorOptions;
 import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.List;
@@ -41,7 +41,7 @@ final class TrafficRollback extends CallCommand {
     long version;
 
     @Mixin
-    final ConfigWords words = new ConfigWords();
+    final ChangeAuthorOptions words = new ChangeAuthorOptions();
 
     TrafficRollback(Context context) {
         super(context);

@@ -47,7 +47,7 @@ class ConfigCommandsTest {
             ConfigKey.newBuilder().setGroup("pay").setName("limits.yaml").build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static ConfigEntry.Builder entry(long version, String content) {
         return ConfigEntry.newBuilder()
@@ -79,8 +79,8 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void publishSendsContentTypeAndWordsOfOneOrSeveralEntries() throws IOException {
-        Path file = Files.writeString(folder.resolve("limits.yaml"), "max: 1\n");
+    void publishSendsContentTypeAuthorAndComment() throws IOException {
+        Path file = Files.writeString(directory.resolve("limits.yaml"), "max: 1\n");
         try (ScriptedMember member = publishing()) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .with("USER", "ann")
@@ -248,7 +248,7 @@ class ConfigCommandsTest {
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
             assertThat(run.err()).contains("nothing found");
         }
-        Path schema = Files.writeString(folder.resolve("s.json"), "{}");
+        Path schema = Files.writeString(directory.resolve("s.json"), "{}");
         try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getSetSchemaMethod(), request -> ConfigSetSchemaResponse.newBuilder()
                         .addViolations(ConfigViolation.newBuilder()
@@ -299,7 +299,7 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void whoFailsWithTheOldVersionDoesNotStopThePromotionOfTheNewOne() throws IOException {
+    void aSubscriberThatRejectsTheOldVersionDoesNotBlockPromotion() throws IOException {
         AtomicBoolean promoted = new AtomicBoolean();
         try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
@@ -324,16 +324,16 @@ class ConfigCommandsTest {
         }
     }
 
-    private static ConfigReceipt receipt(String instance, long meant, long running) {
+    private static ConfigReceipt receipt(String instance, long target, long running) {
         return ConfigReceipt.newBuilder()
                 .setInstance(ConfigInstance.newBuilder().setId(instance))
-                .setMeantVersion(meant)
+                .setMeantVersion(target)
                 .setRunningVersion(running)
                 .build();
     }
 
     @Test
-    void receiptsSayWhoIsBehindAndWhoWasSilent() throws IOException {
+    void receiptsShowLaggingSubscribersAndUnresponsiveMembers() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
                         .addSilentMembers("n3")

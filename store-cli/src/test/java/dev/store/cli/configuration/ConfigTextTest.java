@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the parsing of content types and percentages. */
 class ConfigTextTest {
     @Test
-    void typesAndSharesAreReadInAnyForm() throws Exception {
+    void typesAndPercentagesAcceptAlternativeSpellings() throws Exception {
         assertThat(ConfigText.type("JSON")).isEqualTo(ConfigType.CONFIG_TYPE_JSON);
         assertThat(ConfigText.type("yml")).isEqualTo(ConfigType.CONFIG_TYPE_YAML);
         assertThat(new PercentConverter().convert("10%")).isEqualTo(10);

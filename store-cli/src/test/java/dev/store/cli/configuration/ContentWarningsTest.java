@@ -28,7 +28,7 @@ class ContentWarningsTest {
     private static ScriptedMember member;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Entries of the group {@code new} do not exist yet. All others are at version 2. */
     @BeforeAll
@@ -89,13 +89,13 @@ class ContentWarningsTest {
 
     @Test
     void everyWayToPublishWarns() throws IOException {
-        Path empty = Files.createFile(Files.createDirectory(folder.resolve("g")).resolve("b.yaml"));
+        Path empty = Files.createFile(Files.createDirectory(directory.resolve("g")).resolve("b.yaml"));
 
         assertThat(warnings("", "config", "publish", "g/a", "text", "--with", "g/b.yaml=" + empty))
                 .contains("rollback g/b.yaml 2")
                 .doesNotContain("g/a");
-        assertThat(warnings("", "config", "import", folder.toString())).containsOnlyOnce("rollback g/b.yaml 2");
-        assertThat(warnings("", "config", "import", folder.toString(), "--dry-run"))
+        assertThat(warnings("", "config", "import", directory.toString())).containsOnlyOnce("rollback g/b.yaml 2");
+        assertThat(warnings("", "config", "import", directory.toString(), "--dry-run"))
                 .contains("g/b.yaml", "would lose");
         assertThat(warnings("", "config", "gray", "start", "g/b.yaml", "-", "--percent", "5"))
                 .contains("`store config gray abort g/b.yaml`");
@@ -104,7 +104,7 @@ class ContentWarningsTest {
     @ParameterizedTest
     @ValueSource(strings = {"URL=\"x\"\n", "URL='x'\n", "URL=x # note\n", "export URL=x\n", "URL=x \n"})
     void envSyntaxInPropertiesIsPointedOut(String content) throws IOException {
-        Path file = Files.writeString(folder.resolve(".env"), "lower=1\n" + content);
+        Path file = Files.writeString(directory.resolve(".env"), "lower=1\n" + content);
 
         assertThat(warnings(content, "config", "publish", "g/a.properties", "-"))
                 .contains("looks like a .env file");

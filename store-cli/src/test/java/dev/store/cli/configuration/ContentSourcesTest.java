@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * import.
  */
 @Timeout(60)
-class WaysInTest {
+class ContentSourcesTest {
     private static final List<String> CONTENTS = List.of(
             "\uFEFFmax: 1\n",
             "max: 1\r\nmin: 2\r\n",
@@ -37,20 +37,20 @@ class WaysInTest {
     private final LinkedBlockingQueue<ConfigPublishRequest> published = new LinkedBlockingQueue<>();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void contentIsTheSameFromArgumentFilePipeAndFolder() throws Exception {
+    void contentIsTheSameFromArgumentFilePipeAndDirectory() throws Exception {
         try (ScriptedMember member = ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), this::publish))) {
             CommandRun store = CommandRun.against(member.endpoint());
             for (String content : CONTENTS) {
-                Path file = Files.createDirectories(folder.resolve("g")).resolve("n.yaml");
+                Path file = Files.createDirectories(directory.resolve("g")).resolve("n.yaml");
                 Files.writeString(file, content);
 
                 store.run("config", "publish", "g/n.yaml", content);
                 store.run("config", "publish", "g/n.yaml", "-f", file.toString());
                 store.withInput(content).run("config", "publish", "g/n.yaml", "-");
-                store.run("config", "import", folder.toString());
+                store.run("config", "import", directory.toString());
 
                 assertThat(store.exitCode()).as(store.err()).isZero();
                 assertThat(published).hasSizeGreaterThanOrEqualTo(4).allSatisfy(request -> assertThat(

@@ -24,35 +24,35 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** An export directory, which holds each entry as {@code GROUP/NAME.EXT} and the metadata in a manifest. */
-final class ConfigFolder {
-    private final Path folder;
+final class ExportDirectory {
+    private final Path directory;
     private final ConfigManifest manifest;
     private final ExportedNames names = new ExportedNames();
     private final Set<String> files = new HashSet<>();
-    private final List<String> leftOut = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
     /** The manifest entries of the export that is being overwritten. */
     private List<JsonObject> earlier = List.of();
 
-    ConfigFolder(Path folder) {
-        this.folder = folder;
-        this.manifest = new ConfigManifest(folder);
+    ExportDirectory(Path directory) {
+        this.directory = directory;
+        this.manifest = new ConfigManifest(directory);
     }
 
     /** Creates the directory. Fails if it is not empty and may not be overwritten. */
     void prepare(boolean overwrite) throws IOException {
-        if (Files.exists(folder) && !overwrite) {
-            try (Stream<Path> present = Files.list(folder)) {
+        if (Files.exists(directory) && !overwrite) {
+            try (Stream<Path> present = Files.list(directory)) {
                 if (present.findAny().isPresent()) {
                     throw new LocalFailure(
                             "LOCAL_FAILURE",
-                            "directory: " + folder + " is not empty (expected: a new or empty one)",
+                            "directory: " + directory + " is not empty (expected: a new or empty one)",
                             "Use --overwrite to replace an earlier export.",
                             ExitCode.CONFLICT);
                 }
             }
         }
-        PrivateFiles.createDirectory(folder);
+        PrivateFiles.createDirectory(directory);
         earlier = readEarlier();
         for (JsonObject entry : earlier) {
             names.earlier(ConfigManifest.text(entry, "group"), ConfigManifest.text(entry, "file"));
@@ -61,16 +61,16 @@ final class ConfigFolder {
 
     /** Writes one entry. */
     void write(ConfigEntry entry) throws IOException {
-        String file = names.take(entry.getKey(), entry.getType());
+        String file = names.reserve(entry.getKey(), entry.getType());
         files.add(file);
         String alike = names.earlierInAnotherCase(file);
         if (alike != null) {
             // On a case-insensitive file system the old file would be reused under its old name, and later be removed
             // as the file of a deleted entry.
-            Files.deleteIfExists(within(alike));
+            Files.deleteIfExists(resolveInside(alike));
             files.add(alike);
         }
-        Path target = within(file);
+        Path target = resolveInside(file);
         PrivateFiles.createDirectory(Objects.requireNonNull(target.getParent()));
         PrivateFiles.write(target, entry.getContent().toByteArray());
         manifest.add(file, entry);
@@ -80,9 +80,9 @@ final class ConfigFolder {
      * Resolves a file name and rejects path traversal. Valid names have no separators or leading dot, but they come
      * from the server or a manifest.
      */
-    private Path within(String file) {
-        Path target = folder.resolve(file).normalize();
-        if (!target.startsWith(folder.normalize())) {
+    private Path resolveInside(String file) {
+        Path target = directory.resolve(file).normalize();
+        if (!target.startsWith(directory.normalize())) {
             throw new LocalFailure(
                     "LOCAL_FAILURE", "entry: " + file + " is outside the directory", "", ExitCode.FAILED);
         }
@@ -102,7 +102,7 @@ final class ConfigFolder {
                 continue;
             }
             if (group.isEmpty() || ConfigManifest.text(entry, "group").equals(group)) {
-                Files.deleteIfExists(within(file));
+                Files.deleteIfExists(resolveInside(file));
             } else {
                 manifest.keep(entry);
             }
@@ -125,18 +125,18 @@ final class ConfigFolder {
 
     /** Reads all entries, ordered by name. */
     List<ConfigDraft> read() throws IOException {
-        if (!Files.isDirectory(folder)) {
-            throw new LocalFailure("LOCAL_FAILURE", "directory: " + folder + " does not exist", "", ExitCode.FAILED);
+        if (!Files.isDirectory(directory)) {
+            throw new LocalFailure("LOCAL_FAILURE", "directory: " + directory + " does not exist", "", ExitCode.FAILED);
         }
         Map<String, ConfigDraft> known = manifest.drafts();
         boolean described = manifest.exists();
         List<ConfigDraft> drafts = new ArrayList<>();
-        for (Path file : found()) {
-            String group = folder.relativize(file).getName(0).toString();
+        for (Path file : entryFiles()) {
+            String group = directory.relativize(file).getName(0).toString();
             String relative = group + "/" + file.getFileName();
             ConfigDraft draft = known.remove(relative);
             if (draft == null) {
-                draft = undescribed(group, file.getFileName().toString());
+                draft = draftWithoutManifest(group, file.getFileName().toString());
                 if (described) {
                     added.add(relative);
                 }
@@ -151,8 +151,8 @@ final class ConfigFolder {
     }
 
     /** Returns the files that {@link #read} skipped because they are not at GROUP/NAME. */
-    List<String> leftOut() {
-        return leftOut;
+    List<String> skipped() {
+        return skipped;
     }
 
     /** Returns the files that {@link #read} accepted as entries although the manifest does not list them. */
@@ -160,43 +160,43 @@ final class ConfigFolder {
         return added;
     }
 
-    private List<Path> found() throws IOException {
+    private List<Path> entryFiles() throws IOException {
         List<Path> entries = new ArrayList<>();
-        for (Path top : listed(folder)) {
+        for (Path top : sortedChildren(directory)) {
             String name = top.getFileName().toString();
             if (Files.isDirectory(top) && !Files.isSymbolicLink(top) && !name.startsWith(".")) {
-                for (Path file : listed(top)) {
+                for (Path file : sortedChildren(top)) {
                     boolean entry = Files.isRegularFile(file)
                             && !file.getFileName().toString().startsWith(".");
                     if (entry) {
                         entries.add(file);
                     } else {
-                        leaveOut(file);
+                        skip(file);
                     }
                 }
             } else if (!name.equals(ConfigManifest.NAME)) {
-                leaveOut(top);
+                skip(top);
             }
         }
         return entries;
     }
 
-    private void leaveOut(Path path) {
+    private void skip(Path path) {
         String name = path.getFileName().toString();
         // Kubernetes creates "..data" and similar directories next to the files that it mounts.
         if (!name.startsWith("..") && !name.startsWith(".git")) {
-            leftOut.add(path.toString());
+            skipped.add(path.toString());
         }
     }
 
-    private static List<Path> listed(Path parent) throws IOException {
+    private static List<Path> sortedChildren(Path parent) throws IOException {
         try (Stream<Path> files = Files.list(parent)) {
             return files.sorted(Comparator.comparing(Path::toString)).toList();
         }
     }
 
     /** Creates the draft for a file that the manifest does not list. The entry is named after the file. */
-    private static ConfigDraft undescribed(String group, String file) {
+    private static ConfigDraft draftWithoutManifest(String group, String file) {
         ConfigType type = ConfigText.typeOf(file);
         return ConfigDraft.newBuilder()
                 .setKey(ConfigText.key(group + "/" + file))

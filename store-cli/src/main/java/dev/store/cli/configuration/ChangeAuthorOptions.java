@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that give the author and comment of a change, which the history records. */
-public final class ConfigWords {
+public final class ChangeAuthorOptions {
     @Option(
             names = "--author",
             paramLabel = "NAME",
@@ -26,7 +26,7 @@ public final class ConfigWords {
         if (author != null) {
             return author;
         }
-        String told = context.environment().getOrDefault("STORE_AUTHOR", "");
-        return told.isEmpty() ? context.environment().getOrDefault("USER", "") : told;
+        String fromEnvironment = context.environment().getOrDefault("STORE_AUTHOR", "");
+        return fromEnvironment.isEmpty() ? context.environment().getOrDefault("USER", "") : fromEnvironment;
     }
 }

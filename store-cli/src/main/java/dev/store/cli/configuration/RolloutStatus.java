@@ -11,23 +11,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Queries the rollout status of an entry: the version that each subscriber has acknowledged. */
-final class Receipts {
+final class RolloutStatus {
     private static final long POLL_MILLIS = 200;
 
     /** After this time, the subscribers of a failed member have reconnected to another member. */
-    private static final long SILENCE_MILLIS = 10_000;
+    private static final long UNRESPONSIVE_GRACE_MILLIS = 10_000;
 
     private final BlockingClient calls;
     private final String namespace;
     private final String entry;
 
-    Receipts(BlockingClient calls, String namespace, String entry) {
+    RolloutStatus(BlockingClient calls, String namespace, String entry) {
         this.calls = calls;
         this.namespace = namespace;
         this.entry = entry;
     }
 
-    ConfigReceiptsResponse now() {
+    ConfigReceiptsResponse fetch() {
         return calls.unary(
                 ConfigMethods.receipts(),
                 ConfigReceiptsRequest.newBuilder()
@@ -39,14 +39,14 @@ final class Receipts {
     /**
      * Returns the ids of the subscribers that do not run their target version.
      *
-     * @param gray whether to check only the subscribers that the canary release selects; the others may be rejecting
+     * @param canaryOnly whether to check only the subscribers that the canary release selects; the others may be rejecting
      *     the version that it replaces
      */
-    static List<String> behind(ConfigReceiptsResponse response, boolean gray) {
+    static List<String> behind(ConfigReceiptsResponse response, boolean canaryOnly) {
         List<String> behind = new ArrayList<>();
         for (ConfigReceipt receipt : response.getReceiptsList()) {
             boolean counts =
-                    !gray || response.getGrayVersion() == 0 || receipt.getMeantVersion() == response.getGrayVersion();
+                    !canaryOnly || response.getGrayVersion() == 0 || receipt.getMeantVersion() == response.getGrayVersion();
             if (counts && receipt.getMeantVersion() != 0 && receipt.getMeantVersion() != receipt.getRunningVersion()) {
                 behind.add(receipt.getInstance().getId());
             }
@@ -58,17 +58,17 @@ final class Receipts {
      * Waits until no subscriber is behind and returns an empty string. At the deadline, returns a message that lists
      * the lagging subscribers and unresponsive members.
      */
-    String await(long deadline, boolean gray) {
+    String await(long deadline, boolean canaryOnly) {
         long left = deadline - System.nanoTime();
-        long silentUntil = deadline - Math.max(left / 2, left - SILENCE_MILLIS * 1_000_000);
+        long silentUntil = deadline - Math.max(left / 2, left - UNRESPONSIVE_GRACE_MILLIS * 1_000_000);
         while (true) {
-            ConfigReceiptsResponse response = now();
-            List<String> behind = behind(response, gray);
-            long now = System.nanoTime();
-            if (behind.isEmpty() && (response.getSilentMembersCount() == 0 || now - silentUntil >= 0)) {
+            ConfigReceiptsResponse response = fetch();
+            List<String> behind = behind(response, canaryOnly);
+            long fetch = System.nanoTime();
+            if (behind.isEmpty() && (response.getSilentMembersCount() == 0 || fetch - silentUntil >= 0)) {
                 return "";
             }
-            if (now - deadline >= 0) {
+            if (fetch - deadline >= 0) {
                 return "behind: " + behind + ", unresponsive members: " + response.getSilentMembersList()
                         + " (expected: all subscribers run their target version before the timeout)";
             }

@@ -32,12 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code store config export} and {@code store config import}. */
 @Timeout(60)
-class ConfigFolderTest {
+class ExportDirectoryTest {
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setRevision(42).build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static ConfigEntry entry(String name, String content) {
         return ConfigEntry.newBuilder()
@@ -74,19 +74,19 @@ class ConfigFolderTest {
                         .addAllEntries(List.of(entries))
                         .build()))) {
             return CommandRun.against(member.endpoint())
-                    .run("config", "export", folder.resolve(into).toString(), "--overwrite", "--group", group);
+                    .run("config", "export", directory.resolve(into).toString(), "--overwrite", "--group", group);
         }
     }
 
     private List<String> names(String from) throws IOException {
-        return new ConfigFolder(folder.resolve(from))
+        return new ExportDirectory(directory.resolve(from))
                 .read().stream().map(draft -> ConfigText.name(draft.getKey())).toList();
     }
 
     @Test
     void entriesThatWereDeletedDoNotComeBackFromALaterExport() throws IOException {
         export("ex", "", entry("pay/a", "1"), entry("pay/b", "1"), entry("web/c", "1"));
-        Files.writeString(folder.resolve("ex/pay/mine"), "not of an export");
+        Files.writeString(directory.resolve("ex/pay/mine"), "not of an export");
 
         assertThat(export("ex", "pay", entry("pay/b", "2")).exitCode()).isEqualTo(ExitCode.OK);
         assertThat(names("ex")).containsExactly("pay/b", "pay/mine", "web/c");
@@ -96,15 +96,15 @@ class ConfigFolderTest {
     }
 
     private List<String> files(String of) throws IOException {
-        try (Stream<Path> all = Files.walk(folder.resolve(of))) {
+        try (Stream<Path> all = Files.walk(directory.resolve(of))) {
             return all.filter(Files::isRegularFile)
-                    .map(file -> folder.resolve(of).relativize(file).toString())
+                    .map(file -> directory.resolve(of).relativize(file).toString())
                     .toList();
         }
     }
 
     @Test
-    void aGroupMayBeNamedAsTheManifest() throws IOException {
+    void aGroupMayHaveTheNameOfTheManifest() throws IOException {
         CommandRun run = export("ex", "", entry("manifest.json/a", "1"), entry("manifest.json.part/b", "1"));
 
         assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
@@ -112,7 +112,7 @@ class ConfigFolderTest {
     }
 
     @Test
-    void namesThatDifferInCaseAloneAreApartOnEveryFileSystem() throws IOException {
+    void namesThatDifferOnlyInCaseGetDistinctFiles() throws IOException {
         export("ex", "pay", entry("pay/a", "1"));
         export("ex", "Pay", entry("Pay/a", "2"));
         export("ex", "pay", entry("pay/A", "3"), entry("pay/a", "4"));
@@ -122,11 +122,11 @@ class ConfigFolderTest {
     }
 
     @Test
-    void anOldManifestRemovesNothingOutsideOfTheFolder() throws IOException {
-        Path other = Files.writeString(folder.resolve("other"), "x");
-        Files.createDirectories(folder.resolve("ex"));
+    void anOldManifestRemovesNothingOutsideOfTheDirectory() throws IOException {
+        Path other = Files.writeString(directory.resolve("other"), "x");
+        Files.createDirectories(directory.resolve("ex"));
         Files.writeString(
-                folder.resolve("ex/manifest.json"), "{\"entries\":[{\"group\":\"g\",\"file\":\"../other\"}]}");
+                directory.resolve("ex/manifest.json"), "{\"entries\":[{\"group\":\"g\",\"file\":\"../other\"}]}");
 
         assertThat(export("ex", "", entry("g/a", "1")).err()).contains("is outside the directory");
         assertThat(other).exists();
@@ -141,7 +141,7 @@ class ConfigFolderTest {
                         .setMore(!request.hasAfter())
                         .build()))) {
             CommandRun.against(member.endpoint())
-                    .run("config", "export", folder.resolve("ex").toString());
+                    .run("config", "export", directory.resolve("ex").toString());
 
             assertThat(member.requests())
                     .extracting(request -> ((ConfigListRequest) request).getRevision())
@@ -151,15 +151,15 @@ class ConfigFolderTest {
     }
 
     @Test
-    void anImportThatFailsOnItsWaySaysHowFarItCame() throws IOException {
-        Path group = Files.createDirectories(folder.resolve("in/g"));
+    void aPartialImportReportsItsProgress() throws IOException {
+        Path group = Files.createDirectories(directory.resolve("in/g"));
         for (int i = 0; i < 130; i++) {
             Files.writeString(group.resolve("e" + i), "x");
         }
         // The member accepts three dry runs and one real release.
         try (ScriptedMember member = publishing(4)) {
             CommandRun run = CommandRun.against(member.endpoint())
-                    .run("config", "import", folder.resolve("in").toString());
+                    .run("config", "import", directory.resolve("in").toString());
 
             assertThat(run.out().lines()).hasSize(64);
             assertThat(run.err()).contains("1 of 3 releases were published", "gray release", "Run the import again");
@@ -168,16 +168,16 @@ class ConfigFolderTest {
     }
 
     @Test
-    void anImportNamesWhatItLeavesOutAndWhatTheManifestDoesNotKnow() throws IOException {
+    void anImportReportsSkippedAndUnlistedFiles() throws IOException {
         export("in", "", entry("pay/a", "1"));
-        Files.createDirectories(folder.resolve("in/pay/eu"));
+        Files.createDirectories(directory.resolve("in/pay/eu"));
         for (String file : new String[] {"top.yaml", "pay/.env", "pay/new", ".gitignore"}) {
-            Files.writeString(folder.resolve("in").resolve(file), "x");
+            Files.writeString(directory.resolve("in").resolve(file), "x");
         }
-        Files.createSymbolicLink(folder.resolve("in/linked"), folder.resolve("in/pay"));
+        Files.createSymbolicLink(directory.resolve("in/linked"), directory.resolve("in/pay"));
         try (ScriptedMember member = publishing(2)) {
             CommandRun run = CommandRun.against(member.endpoint())
-                    .run("config", "import", folder.resolve("in").toString());
+                    .run("config", "import", directory.resolve("in").toString());
 
             assertThat(run.err().lines()).hasSize(5);
             assertThat(run.err()).contains("in/top.yaml", "in/pay/.env", "in/pay/eu", "in/linked", "pay/new");
@@ -186,8 +186,8 @@ class ConfigFolderTest {
     }
 
     @Test
-    void whatWasExportedIsReadBackAsItWas() throws IOException {
-        ConfigFolder written = new ConfigFolder(folder.resolve("out"));
+    void anExportIsReadBackUnchanged() throws IOException {
+        ExportDirectory written = new ExportDirectory(directory.resolve("out"));
         written.prepare(false);
         written.write(entry("pay/limits.yaml", "max: 1\n").toBuilder()
                 .setType(ConfigType.CONFIG_TYPE_YAML)
@@ -203,9 +203,9 @@ class ConfigFolderTest {
                 .setKey(ConfigKey.newBuilder().setGroup("pay").setName("motd.txt"))
                 .build());
         written.finish("");
-        Files.writeString(folder.resolve("out/pay/new.json"), "{}");
+        Files.writeString(directory.resolve("out/pay/new.json"), "{}");
 
-        var drafts = new ConfigFolder(folder.resolve("out")).read();
+        var drafts = new ExportDirectory(directory.resolve("out")).read();
 
         assertThat(drafts)
                 .extracting(draft -> draft.getKey().getName())
@@ -230,13 +230,13 @@ class ConfigFolderTest {
 
     @Test
     void anImportChecksAllBeforeItPublishesAndSaysWhenItNeedsSeveralReleases() throws IOException {
-        Path group = Files.createDirectories(folder.resolve("in/g"));
+        Path group = Files.createDirectories(directory.resolve("in/g"));
         for (int i = 0; i < 65; i++) {
             Files.writeString(group.resolve("e" + i), "x");
         }
         try (ScriptedMember member = publishing(4)) {
             CommandRun run = CommandRun.against(member.endpoint())
-                    .run("config", "import", folder.resolve("in").toString());
+                    .run("config", "import", directory.resolve("in").toString());
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run.err()).contains("2 releases");
@@ -250,20 +250,20 @@ class ConfigFolderTest {
     }
 
     @Test
-    void foldersThatAreNotRightAreRefused() throws IOException {
-        Files.createDirectories(folder.resolve("full"));
-        Files.writeString(folder.resolve("full/file"), "x");
+    void invalidDirectoriesAreRejected() throws IOException {
+        Files.createDirectories(directory.resolve("full"));
+        Files.writeString(directory.resolve("full/file"), "x");
         CommandRun exported =
-                new CommandRun().run("config", "export", folder.resolve("full").toString());
+                new CommandRun().run("config", "export", directory.resolve("full").toString());
         assertThat(exported.exitCode()).isEqualTo(ExitCode.CONFLICT);
         assertThat(exported.err()).contains("not empty");
         assertThat(new CommandRun()
-                        .run("config", "import", folder.resolve("none").toString())
+                        .run("config", "import", directory.resolve("none").toString())
                         .exitCode())
                 .isEqualTo(ExitCode.FAILED);
-        Files.writeString(folder.resolve("full/manifest.json"), "{\"entries\":[{\"group\":\"g\"}]}");
+        Files.writeString(directory.resolve("full/manifest.json"), "{\"entries\":[{\"group\":\"g\"}]}");
         CommandRun broken =
-                new CommandRun().run("config", "import", folder.resolve("full").toString());
+                new CommandRun().run("config", "import", directory.resolve("full").toString());
         assertThat(broken.err()).contains("manifest.json").contains("expected: a manifest written by");
     }
 
@@ -271,10 +271,10 @@ class ConfigFolderTest {
     void onlyTheOwnerCanReadAnExport() throws IOException {
         export("ex", "", entry("pay/a", "1"));
         Files.setPosixFilePermissions(
-                folder.resolve("ex").resolve(files("ex").get(0)), PosixFilePermissions.fromString("rw-r--r--"));
+                directory.resolve("ex").resolve(files("ex").get(0)), PosixFilePermissions.fromString("rw-r--r--"));
         export("ex", "", entry("pay/a", "2"));
 
-        try (Stream<Path> all = Files.walk(folder.resolve("ex"))) {
+        try (Stream<Path> all = Files.walk(directory.resolve("ex"))) {
             assertThat(all).hasSize(4).allSatisfy(path -> assertThat(
                             PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                     .endsWith("------"));
