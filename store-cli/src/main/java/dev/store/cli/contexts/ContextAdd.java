@@ -76,8 +76,8 @@ final class ContextAdd extends OfflineCommand {
     @Override
     protected int run() throws IOException {
         KnownFile file = KnownFile.of(context.environment());
-        KnownClusters known = file.read();
-        KnownCluster cluster = known.all().getOrDefault(name, KnownCluster.unknown());
+        KnownClusters contexts = file.read();
+        KnownCluster cluster = contexts.all().getOrDefault(name, KnownCluster.unknown());
         if (endpoints != null && !endpoints.isEmpty()) {
             var unused = Endpoint.parseList(endpoints);
         }
@@ -90,8 +90,8 @@ final class ContextAdd extends OfflineCommand {
             cluster = cluster.with(KnownCluster.USER, "");
             cluster = set(cluster, KnownCluster.TOKEN, storedToken(token));
         }
-        KnownClusters changed = known.with(name, cluster);
-        file.write(known.all().isEmpty() ? changed.using(name) : changed);
+        KnownClusters changed = contexts.with(name, cluster);
+        file.write(contexts.all().isEmpty() ? changed.using(name) : changed);
         return ExitCode.OK;
     }
 

@@ -31,9 +31,9 @@ final class ContextList extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        KnownClusters known = KnownFile.of(context.environment()).read();
+        KnownClusters saved = KnownFile.of(context.environment()).read();
         List<Row> rows = new ArrayList<>();
-        known.all().forEach((name, cluster) -> rows.add(new Row(name, cluster, name.equals(known.current()))));
+        saved.all().forEach((name, cluster) -> rows.add(new Row(name, cluster, name.equals(saved.current()))));
         Listing<Row> contexts = new Listing<>(context, json(), "contexts", COLUMNS);
         contexts.add(rows);
         return contexts.print("no contexts");

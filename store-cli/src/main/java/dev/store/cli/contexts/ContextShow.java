@@ -37,13 +37,13 @@ final class ContextShow extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        KnownClusters known = KnownFile.of(context.environment()).read();
-        String shown = name.isEmpty() ? known.current() : name;
+        KnownClusters contexts = KnownFile.of(context.environment()).read();
+        String shown = name.isEmpty() ? contexts.current() : name;
         if (shown.isEmpty()) {
             context.err().println("store: no current context");
             return ExitCode.NO;
         }
-        KnownCluster cluster = known.named(shown);
+        KnownCluster cluster = contexts.named(shown);
         boolean token = !cluster.get(KnownCluster.TOKEN).isEmpty();
         if (json()) {
             Json document = new Json().object().field("name", shown);

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the {@code store context} commands persist contexts and never print their tokens. */
 class ContextCommandsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private CommandRun run(String... line) {
-        return new CommandRun().with("XDG_CONFIG_HOME", folder.toString()).run(line);
+        return new CommandRun().with("XDG_CONFIG_HOME", directory.toString()).run(line);
     }
 
     @Test
-    void aContextIsAddedChangedShownAndForgotten() {
+    void aContextIsAddedChangedShownAndRemoved() {
         assertThat(run("context", "add", "prod", "--endpoints", "a:1,b:2", "--ca", "ca.pem")
                         .exitCode())
                 .isEqualTo(ExitCode.OK);
@@ -42,7 +42,7 @@ class ContextCommandsTest {
     }
 
     @Test
-    void whatIsNoContextIsRefused() {
+    void invalidAndUnknownContextsAreRejected() {
         assertThat(run("context", "add", "a b").err()).contains("context: \"a b\" (expected:");
         assertThat(run("context", "add", "a", "--endpoints", "a:x").exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run("context", "use", "b").exitCode()).isEqualTo(ExitCode.NO);
