@@ -32,11 +32,11 @@ final class Demo {
     static void run(StoreClient client, Map<String, String> variables, PrintWriter out) throws IOException {
         StoreClient store = client.namespace(NAMESPACE);
         try {
-            tidy(store);
-            try (Instances instances = new Instances(String.join(",", client.endpoints()), NAMESPACE, variables)) {
-                new Tour(store, instances, out).walk();
+            cleanUp(store);
+            try (DemoProcesses instances = new DemoProcesses(String.join(",", client.endpoints()), NAMESPACE, variables)) {
+                new DemoSteps(store, instances, out).runAll();
             }
-            tidy(store);
+            cleanUp(store);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the demo was interrupted", e);
@@ -50,24 +50,24 @@ final class Demo {
     }
 
     /** Removes the data of a previous run, including an interrupted one. */
-    private static void tidy(StoreClient store) {
+    private static void cleanUp(StoreClient store) {
         for (String name : NAMES) {
             store.services()
                     .deregister(PaymentsProcess.SERVICE, "host-" + name, name)
                     .join();
         }
-        unless(
+        joinIgnoring(
                 ErrorCode.GRAY_NOT_FOUND,
                 ErrorCode.CONFIG_NOT_FOUND,
-                store.config().abortGray(Tour.ENTRY));
-        unless(
+                store.config().abortGray(DemoSteps.ENTRY));
+        joinIgnoring(
                 ErrorCode.CONFIG_NOT_FOUND,
                 ErrorCode.CONFIG_NOT_FOUND,
-                store.config().delete(Tour.ENTRY));
+                store.config().delete(DemoSteps.ENTRY));
         store.kv().delete("settled").join();
     }
 
-    private static void unless(ErrorCode fine, ErrorCode alsoFine, CompletableFuture<?> call) {
+    private static void joinIgnoring(ErrorCode fine, ErrorCode alsoFine, CompletableFuture<?> call) {
         try {
             call.join();
         } catch (CompletionException e) {

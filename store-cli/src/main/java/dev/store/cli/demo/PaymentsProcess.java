@@ -70,9 +70,9 @@ public final class PaymentsProcess {
 
     private static void charge(HttpExchange exchange, String name, LiveConfig config, String entry) throws IOException {
         String fee = config.values(entry).string("fee", "unknown");
-        byte[] answer = (name + " charged a fee of " + fee).getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(200, answer.length);
-        exchange.getResponseBody().write(answer);
+        byte[] response = (name + " charged a fee of " + fee).getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(200, response.length);
+        exchange.getResponseBody().write(response);
         exchange.close();
     }
 }

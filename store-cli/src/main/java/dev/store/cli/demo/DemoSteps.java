@@ -31,13 +31,13 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /** The steps of the demo. Each step shows one feature, and fails if the result is not as expected. */
-final class Tour {
+final class DemoSteps {
     static final String ENTRY = "payments/fees.yaml";
     private static final String LOCK = "payments/settlement";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final StoreClient store;
-    private final Instances instances;
+    private final DemoProcesses instances;
     private final PrintWriter out;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
@@ -48,14 +48,14 @@ final class Tour {
      * @param store a client in the demo's namespace
      * @param out receives the demo's output
      */
-    Tour(StoreClient store, Instances instances, PrintWriter out) {
+    DemoSteps(StoreClient store, DemoProcesses instances, PrintWriter out) {
         this.store = store;
         this.instances = instances;
         this.out = out;
     }
 
     /** Runs all steps. */
-    void walk() throws IOException, InterruptedException {
+    void runAll() throws IOException, InterruptedException {
         publish("fee: 2.9 %");
         startInstances();
         try (ServiceBalancer payments =
@@ -66,8 +66,8 @@ final class Tour {
             changeLive(payments);
             releaseGradually(payments);
         }
-        contend();
-        say("Done. To try these features yourself, see services.md, configuration.md and locks.md in docs/guides.");
+        competeForLock();
+        println("Done. To try these features yourself, see services.md, configuration.md and locks.md in docs/guides.");
     }
 
     private void startInstances() throws IOException {
@@ -80,7 +80,7 @@ final class Tour {
                 .resolve(ServiceQuery.of(PaymentsProcess.SERVICE).linearizable())
                 .join();
         for (ServiceInstance instance : state.instances()) {
-            say("  " + instance.id() + "  " + instance.address() + ":" + instance.port() + "  zone " + instance.zone()
+            println("  " + instance.id() + "  " + instance.address() + ":" + instance.port() + "  zone " + instance.zone()
                     + "  " + instance.health() + "  pid " + instances.pid(instance.id()));
         }
         require(state.instances().size() == 3, "three instances, but there are " + state.instances());
@@ -88,12 +88,12 @@ final class Tour {
 
     private void balance(ServiceBalancer payments) {
         title("A client balances its calls across them");
-        Map<String, Integer> answers = new TreeMap<>();
+        Map<String, Integer> responses = new TreeMap<>();
         for (int i = 0; i < 9; i++) {
-            answers.merge(call(payments), 1, Integer::sum);
+            responses.merge(call(payments), 1, Integer::sum);
         }
-        answers.forEach((answer, times) -> say("  " + times + " x " + answer));
-        require(answers.size() == 3, "responses from three instances, but there are " + answers);
+        responses.forEach((response, times) -> println("  " + times + " x " + response));
+        require(responses.size() == 3, "responses from three instances, but there are " + responses);
     }
 
     private void killOne(ServiceBalancer payments) throws InterruptedException {
@@ -107,9 +107,9 @@ final class Tour {
                 failed++;
             }
         }
-        say("  of the next 20 calls, " + failed + " reached the dead instance before the client ejected it");
+        println("  of the next 20 calls, " + failed + " reached the dead instance before the client ejected it");
         await("payments-2 critical", () -> health("payments-2") != Health.PASSING);
-        say("  no heartbeat for " + PaymentsProcess.TIME_TO_LIVE.toSeconds() + " s: " + health("payments-2")
+        println("  no heartbeat for " + PaymentsProcess.TIME_TO_LIVE.toSeconds() + " s: " + health("payments-2")
                 + ", and clients are notified");
     }
 
@@ -124,9 +124,9 @@ final class Tour {
     private void changeLive(ServiceBalancer payments) throws InterruptedException {
         title("A configuration change reaches them without a restart");
         long version = publish("fee: 2.4 %");
-        say("  published " + ENTRY + " version " + version);
-        await("both charge 2.4 %", () -> everyone(payments).equals("payments-1 2.4 %, payments-3 2.4 %"));
-        say("  " + everyone(payments));
+        println("  published " + ENTRY + " version " + version);
+        await("both charge 2.4 %", () -> feesByInstance(payments).equals("payments-1 2.4 %, payments-3 2.4 %"));
+        println("  " + feesByInstance(payments));
     }
 
     private void releaseGradually(ServiceBalancer payments) throws InterruptedException {
@@ -134,28 +134,28 @@ final class Tour {
         store.config()
                 .startGray(Draft.of(ENTRY, "fee: 1.9 %").as(ConfigFormat.YAML), GrayRule.label("zone", "b"))
                 .join();
-        Receipts receipts = store.config().awaitReceipts(ENTRY, PATIENCE).join();
+        Receipts receipts = store.config().awaitReceipts(ENTRY, TIMEOUT).join();
         require(receipts.complete(), "all subscribers to run their target version, but " + receipts);
-        await("only zone b charges 1.9 %", () -> everyone(payments).equals("payments-1 2.4 %, payments-3 1.9 %"));
-        say("  canary:   " + everyone(payments) + "  (acknowledged by all)");
+        await("only zone b charges 1.9 %", () -> feesByInstance(payments).equals("payments-1 2.4 %, payments-3 1.9 %"));
+        println("  canary:   " + feesByInstance(payments) + "  (acknowledged by all)");
         long version = store.config().promoteGray(ENTRY).join();
-        await("all charge 1.9 %", () -> everyone(payments).equals("payments-1 1.9 %, payments-3 1.9 %"));
-        say("  promoted: " + everyone(payments) + "  (version " + version + ")");
+        await("all charge 1.9 %", () -> feesByInstance(payments).equals("payments-1 1.9 %, payments-3 1.9 %"));
+        println("  promoted: " + feesByInstance(payments) + "  (version " + version + ")");
     }
 
-    private void contend() {
+    private void competeForLock() {
         title("Two workers compete for a lock; fencing tokens increase, and a stale token is rejected");
         LockClient locks = store.locks();
         HeldLock first = locks.lock(LOCK).join();
-        say("  worker A holds " + LOCK + " with token " + first.token());
+        println("  worker A holds " + LOCK + " with token " + first.token());
         CompletableFuture<HeldLock> waiting = locks.lock(LOCK);
         store.kv()
                 .txn(Op.txn().requireLock(LOCK, first.token()).then(Op.put("settled", "by A")))
                 .join();
-        say("  worker A writes with its token; worker B waits");
+        println("  worker A writes with its token; worker B waits");
         first.unlock().join();
         HeldLock second = waiting.join();
-        say("  worker A unlocks; worker B acquires the lock with token " + second.token());
+        println("  worker A unlocks; worker B acquires the lock with token " + second.token());
         require(second.token() > first.token(), "a greater token");
         try {
             store.kv()
@@ -164,7 +164,7 @@ final class Tour {
             require(false, "the write with the old token to be rejected");
         } catch (CompletionException e) {
             require(GrpcErrors.fromGrpc(e).code() == ErrorCode.LOCK_NOT_HELD, "LOCK_NOT_HELD, but it was " + e);
-            say("  worker A writes again with its old token: rejected (LOCK_NOT_HELD)");
+            println("  worker A writes again with its old token: rejected (LOCK_NOT_HELD)");
         }
         second.unlock().join();
     }
@@ -178,12 +178,12 @@ final class Tour {
     }
 
     /** Returns the fee of each live instance, ordered by name. */
-    private String everyone(ServiceBalancer payments) {
+    private String feesByInstance(ServiceBalancer payments) {
         Map<String, String> fees = new TreeMap<>();
         for (int i = 0; i < 8; i++) {
             try {
-                String answer = call(payments);
-                fees.put(answer.substring(0, answer.indexOf(' ')), answer.substring(answer.indexOf(" of ") + 4));
+                String response = call(payments);
+                fees.put(response.substring(0, response.indexOf(' ')), response.substring(response.indexOf(" of ") + 4));
             } catch (CallFailed e) {
                 // The call reached the dead instance before the client ejected it.
             }
@@ -198,14 +198,14 @@ final class Tour {
         URI uri = URI.create(
                 "http://" + pick.instance().address() + ":" + pick.instance().port() + "/charge");
         try {
-            String answer = http.send(
+            String response = http.send(
                             HttpRequest.newBuilder(uri)
                                     .timeout(Duration.ofSeconds(5))
                                     .build(),
                             HttpResponse.BodyHandlers.ofString())
                     .body();
             pick.succeeded();
-            return answer;
+            return response;
         } catch (IOException e) {
             pick.failed();
             throw new CallFailed(pick.instance().id(), e);
@@ -217,9 +217,9 @@ final class Tour {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            require(System.nanoTime() < deadline, what + " within " + PATIENCE.toSeconds() + " s");
+            require(System.nanoTime() < deadline, what + " within " + TIMEOUT.toSeconds() + " s");
             Thread.sleep(50);
         }
     }
@@ -231,11 +231,11 @@ final class Tour {
     }
 
     private void title(String text) {
-        say("");
-        say("== " + text);
+        println("");
+        println("== " + text);
     }
 
-    private void say(String text) {
+    private void println(String text) {
         out.println(text);
         out.flush();
     }

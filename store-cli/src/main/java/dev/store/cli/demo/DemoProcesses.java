@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Manages the demo's child processes, and always stops them, by process id, when the demo finishes. */
-final class Instances implements AutoCloseable {
+final class DemoProcesses implements AutoCloseable {
     private final List<String> command;
     private final Map<String, String> variables;
     private final Map<String, Process> processes = new LinkedHashMap<>();
@@ -23,7 +23,7 @@ final class Instances implements AutoCloseable {
      * @param namespace the namespace of the demo
      * @param variables the connection settings; passed in the environment, because other local users can see arguments
      */
-    Instances(String endpoints, String namespace, Map<String, String> variables) {
+    DemoProcesses(String endpoints, String namespace, Map<String, String> variables) {
         this.variables = variables;
         String java = System.getProperty("java.home") + "/bin/java";
         command = List.of(
