@@ -85,7 +85,7 @@ public final class DelCommand extends CallCommand {
                 document.array("previous");
                 for (KeyValue entry : result.getPreviousList()) {
                     document.object();
-                    Entries.fields(document, entry, true);
+                    KeyValueFormatter.fields(document, entry, true);
                     document.endObject();
                 }
                 document.endArray();
@@ -95,9 +95,9 @@ public final class DelCommand extends CallCommand {
         }
         context.println("deleted " + Text.count(result.getDeleted(), "key", "keys") + ", revision " + revision);
         if (!result.getPreviousList().isEmpty()) {
-            Table table = Entries.table(true, false);
+            Table table = KeyValueFormatter.table(true, false);
             for (KeyValue entry : result.getPreviousList()) {
-                Entries.row(table, entry, true, false);
+                KeyValueFormatter.row(table, entry, true, false);
             }
             context.print(table);
         }
@@ -106,8 +106,8 @@ public final class DelCommand extends CallCommand {
 
     private DeleteResponse delete(BlockingClient calls, DeleteRequest request) {
         boolean many = !request.getDelete().getKeys().hasKey();
-        if (many && !previous && DeletionInParts.count(calls, request) > DeletionInParts.MOST_AT_ONCE) {
-            return inParts(calls, request);
+        if (many && !previous && BatchedDelete.count(calls, request) > BatchedDelete.MAX_KEYS_PER_WRITE) {
+            return deleteInBatches(calls, request);
         }
         try {
             return calls.unary(Methods.delete(), request);
@@ -115,16 +115,16 @@ public final class DelCommand extends CallCommand {
             if (e.code() != ErrorCode.TOO_LARGE || !many) {
                 throw e;
             }
-            return inParts(calls, request);
+            return deleteInBatches(calls, request);
         }
     }
 
-    private DeleteResponse inParts(BlockingClient calls, DeleteRequest request) {
+    private DeleteResponse deleteInBatches(BlockingClient calls, DeleteRequest request) {
         context.err().println("store: too many keys to delete at one revision; deleting them in batches");
-        return new DeletionInParts(calls, request, this::tell).run();
+        return new BatchedDelete(calls, request, this::showProgress).run();
     }
 
-    private void tell(long deleted) {
+    private void showProgress(long deleted) {
         if (context.terminal().err()) {
             context.err().print("\r" + deleted + " deleted");
             context.err().flush();

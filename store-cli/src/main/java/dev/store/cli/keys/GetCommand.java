@@ -73,7 +73,7 @@ public final class GetCommand extends CallCommand {
             Json document = new Json();
             document.object().field("revision", revision).field("found", response.hasEntry());
             if (response.hasEntry()) {
-                Entries.object(document, "entry", response.getEntry());
+                KeyValueFormatter.object(document, "entry", response.getEntry());
             }
             context.println(document.endObject().take());
         } else if (!response.hasEntry()) {
@@ -86,14 +86,14 @@ public final class GetCommand extends CallCommand {
 
     private void print(KeyValue entry) throws IOException {
         if (range.detailed) {
-            context.print(Entries.sheet(entry));
+            context.print(KeyValueFormatter.details(entry));
             return;
         }
         ByteString value = entry.getValue();
         if (printValueOnly) {
             value.writeTo(context.out());
         } else {
-            Entries.shown(value, context.terminal().out()).writeTo(context.out());
+            KeyValueFormatter.printable(value, context.terminal().out()).writeTo(context.out());
             context.out().write('\n');
         }
     }

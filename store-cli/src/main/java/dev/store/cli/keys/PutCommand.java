@@ -116,7 +116,7 @@ public final class PutCommand extends CallCommand {
                 document.bytes("key", response.getResult().getKey());
             }
             if (response.getResult().hasPrevious()) {
-                Entries.object(document, "previous", response.getResult().getPrevious());
+                KeyValueFormatter.object(document, "previous", response.getResult().getPrevious());
             }
             context.println(document.endObject().take());
             return ExitCode.OK;
@@ -128,7 +128,7 @@ public final class PutCommand extends CallCommand {
         if (previous) {
             if (response.getResult().hasPrevious()) {
                 context.println("before:");
-                context.print(Entries.sheet(response.getResult().getPrevious()));
+                context.print(KeyValueFormatter.details(response.getResult().getPrevious()));
             } else {
                 context.println("before: did not exist");
             }

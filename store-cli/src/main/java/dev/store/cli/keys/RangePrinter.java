@@ -19,14 +19,14 @@ final class RangePrinter {
     private final boolean valuesOnly;
     private final Json json = new Json();
     private final Table table;
-    private boolean headed;
+    private boolean headingPrinted;
 
     RangePrinter(Context context, boolean inJson, RangeFlags flags, boolean valuesOnly) {
         this.context = context;
         this.inJson = inJson;
         this.flags = flags;
         this.valuesOnly = valuesOnly;
-        this.table = Entries.table(!flags.keysOnly, flags.detailed);
+        this.table = KeyValueFormatter.table(!flags.keysOnly, flags.detailed);
     }
 
     /** Starts the output with the revision of the read. */
@@ -52,7 +52,7 @@ final class RangePrinter {
         if (inJson) {
             for (KeyValue entry : entries) {
                 json.object();
-                Entries.fields(json, entry, !flags.keysOnly);
+                KeyValueFormatter.fields(json, entry, !flags.keysOnly);
                 json.endObject();
                 if (json.length() > FLUSH_CHARACTERS) {
                     context.print(json.take());
@@ -67,13 +67,13 @@ final class RangePrinter {
             boolean withValues = !flags.keysOnly;
             table.nextPage();
             for (KeyValue entry : entries) {
-                Entries.row(table, entry, withValues, flags.detailed);
+                KeyValueFormatter.row(table, entry, withValues, flags.detailed);
             }
             // Print bare keys without a heading, so that scripts can use them as a list.
-            boolean heading = !headed && (withValues || flags.detailed);
+            boolean heading = !headingPrinted && (withValues || flags.detailed);
             context.print(
                     table.render(context.terminal().out() ? context.terminal().columns() : 0, heading));
-            headed = true;
+            headingPrinted = true;
         }
     }
 

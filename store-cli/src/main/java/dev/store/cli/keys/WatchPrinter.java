@@ -25,7 +25,7 @@ final class WatchPrinter implements WatchListener {
     private final boolean inJson;
     private final boolean withProgress;
     private final long limit;
-    private final CountDownLatch begun = new CountDownLatch(1);
+    private final CountDownLatch created = new CountDownLatch(1);
     private long printed;
     private boolean closing;
     private volatile @Nullable Watch watch;
@@ -53,7 +53,7 @@ final class WatchPrinter implements WatchListener {
     /** Waits until the watch is created or closed. Returns false on timeout. */
     boolean awaitCreated(long timeoutMillis) {
         try {
-            return begun.await(timeoutMillis, TimeUnit.MILLISECONDS);
+            return created.await(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -80,7 +80,7 @@ final class WatchPrinter implements WatchListener {
                     .endObject()
                     .take());
         }
-        begun.countDown();
+        created.countDown();
     }
 
     @Override
@@ -96,13 +96,13 @@ final class WatchPrinter implements WatchListener {
 
     @Override
     public void onSnapshotComplete(long revision) {
-        mark("snapshot_complete", revision, "end of snapshot; changes follow");
+        printMarker("snapshot_complete", revision, "end of snapshot; changes follow");
     }
 
     @Override
     public void onProgress(long revision) {
         if (withProgress) {
-            mark("progress", revision, "nothing new");
+            printMarker("progress", revision, "nothing new");
         }
     }
 
@@ -138,21 +138,21 @@ final class WatchPrinter implements WatchListener {
 
     @Override
     public void onLagging(long behindRevision, long currentRevision) {
-        tell("this watch is lagging: at revision " + behindRevision + " of " + currentRevision
+        warn("this watch is lagging: at revision " + behindRevision + " of " + currentRevision
                 + "; no events are lost");
     }
 
     @Override
     public void onInterrupted(StoreException cause) {
         interruption = cause;
-        if (begun.getCount() == 0) {
-            tell("connection lost, resuming on the next member: " + cause.getMessage());
+        if (created.getCount() == 0) {
+            warn("connection lost, resuming on the next member: " + cause.getMessage());
         }
     }
 
     @Override
     public void onClosed(@Nullable StoreException cause) {
-        begun.countDown();
+        created.countDown();
     }
 
     private void event(String type, long revision, Entry entry, @Nullable Entry previous) {
@@ -164,10 +164,10 @@ final class WatchPrinter implements WatchListener {
                     .field("modified_by", entry.modifiedBy())
                     .endObject();
         } else {
-            Entries.object(json, "entry", message(entry));
+            KeyValueFormatter.object(json, "entry", message(entry));
         }
         if (previous != null) {
-            Entries.object(json, "previous", message(previous));
+            KeyValueFormatter.object(json, "previous", message(previous));
         }
         print(json.endObject().take());
     }
@@ -186,7 +186,7 @@ final class WatchPrinter implements WatchListener {
         print(text.toString());
     }
 
-    private void mark(String type, long revision, String words) {
+    private void printMarker(String type, long revision, String words) {
         print(
                 inJson
                         ? new Json()
@@ -213,7 +213,7 @@ final class WatchPrinter implements WatchListener {
         }
     }
 
-    private void tell(String words) {
+    private void warn(String words) {
         context.err().println("store: " + words);
         context.err().flush();
     }

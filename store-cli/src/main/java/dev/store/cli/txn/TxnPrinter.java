@@ -8,7 +8,7 @@ import dev.store.api.v1.TxnOpResult;
 import dev.store.api.v1.TxnResponse;
 import dev.store.api.v1.TxnResult;
 import dev.store.cli.command.Context;
-import dev.store.cli.keys.Entries;
+import dev.store.cli.keys.KeyValueFormatter;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;
 import dev.store.cli.print.Text;
@@ -109,7 +109,7 @@ final class TxnPrinter {
     private static void put(Json json, PutResult put) {
         json.object("put");
         if (put.hasPrevious()) {
-            Entries.object(json, "previous", put.getPrevious());
+            KeyValueFormatter.object(json, "previous", put.getPrevious());
         }
         json.endObject();
     }
@@ -118,7 +118,7 @@ final class TxnPrinter {
         json.array(name);
         for (KeyValue entry : entries) {
             json.object();
-            Entries.fields(json, entry, true);
+            KeyValueFormatter.fields(json, entry, true);
             json.endObject();
         }
         json.endArray();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests batched deletes against a member that deletes at most four keys per request and lists five per page. */
 @Timeout(30)
-class DeletionInPartsTest {
+class BatchedDeleteTest {
     private static final int AT_ONCE = 4;
 
     private final TreeSet<String> keys = new TreeSet<>();
@@ -35,7 +35,7 @@ class DeletionInPartsTest {
     private long counted;
 
     @Test
-    void moreKeysThanAMemberDeletesAtOnceAreDeletedInParts() throws IOException {
+    void aDeleteAboveTheMembersLimitRunsInBatches() throws IOException {
         for (int i = 10; i < 33; i++) {
             keys.add("d/" + i);
         }
@@ -55,7 +55,7 @@ class DeletionInPartsTest {
     }
 
     @Test
-    void theWholeNamespaceGoesInPartsToo() throws IOException {
+    void deletingAllKeysRunsInBatchesToo() throws IOException {
         for (int i = 10; i < 20; i++) {
             keys.add("k" + i);
         }
@@ -68,9 +68,9 @@ class DeletionInPartsTest {
     }
 
     @Test
-    void aDeletionThatWouldHoldUpOtherWritesIsNotAskedForAtOnce() throws IOException {
+    void aDeleteThatWouldBlockOtherWritesRunsInBatches() throws IOException {
         keys.addAll(List.of("a", "b"));
-        counted = DeletionInParts.MOST_AT_ONCE + 1;
+        counted = BatchedDelete.MAX_KEYS_PER_WRITE + 1;
         try (ScriptedMember member = ScriptedMember.start(
                 unary(KVGrpc.getDeleteMethod(), this::delete), unary(KVGrpc.getRangeMethod(), this::range))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("del", "--all");

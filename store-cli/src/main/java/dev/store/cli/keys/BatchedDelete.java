@@ -20,23 +20,23 @@ import java.util.function.LongConsumer;
 /**
  * Deletes more keys than one write may change. It deletes them in batches in key order, each at a separate revision.
  */
-final class DeletionInParts {
+final class BatchedDelete {
     /** Members accept larger deletes, but those can block all other writes for seconds. */
-    static final int MOST_AT_ONCE = 100_000;
+    static final int MAX_KEYS_PER_WRITE = 100_000;
 
     private final BlockingClient calls;
-    private final DeleteRequest whole;
+    private final DeleteRequest original;
     private final LongConsumer progress;
 
     /**
      * Prepares a batched delete.
      *
-     * @param whole the request that is too large for one write
+     * @param original the request that is too large for one write
      * @param progress receives the number of keys deleted so far
      */
-    DeletionInParts(BlockingClient calls, DeleteRequest whole, LongConsumer progress) {
+    BatchedDelete(BlockingClient calls, DeleteRequest original, LongConsumer progress) {
         this.calls = calls;
-        this.whole = whole;
+        this.original = original;
         this.progress = progress;
     }
 
@@ -60,7 +60,7 @@ final class DeletionInParts {
 
     /** Deletes all batches, and returns the last response with the total number of deleted keys. */
     DeleteResponse run() {
-        KeySpan span = span(whole.getDelete().getKeys());
+        KeySpan span = span(original.getDelete().getKeys());
         ByteString from = span.getStart();
         long deleted = 0;
         while (true) {
@@ -69,17 +69,17 @@ final class DeletionInParts {
             // starts at that key.
             ByteString to =
                     page.getMore() ? page.getEntries(page.getEntriesCount() - 1).getKey() : span.getEnd();
-            DeleteResponse answer = calls.unary(
+            DeleteResponse response = calls.unary(
                     Methods.delete(),
-                    whole.toBuilder()
+                    original.toBuilder()
                             .setOperation(OperationIds.next())
-                            .setDelete(Delete.newBuilder(whole.getDelete()).setKeys(keys(from, to)))
+                            .setDelete(Delete.newBuilder(original.getDelete()).setKeys(keys(from, to)))
                             .build());
-            deleted += answer.getResult().getDeleted();
+            deleted += response.getResult().getDeleted();
             progress.accept(deleted);
             if (!page.getMore()) {
-                return answer.toBuilder()
-                        .setResult(answer.getResult().toBuilder().setDeleted(deleted))
+                return response.toBuilder()
+                        .setResult(response.getResult().toBuilder().setDeleted(deleted))
                         .build();
             }
             from = to;
@@ -93,7 +93,7 @@ final class DeletionInParts {
                 .setLimit(Limits.PAGE_ENTRIES)
                 .build();
         RangeRequest request = RangeRequest.newBuilder()
-                .setNamespace(whole.getNamespace())
+                .setNamespace(original.getNamespace())
                 .setRange(range)
                 .build();
         return calls.unary(Methods.range(), request).getResult();

@@ -8,8 +8,8 @@ import dev.store.cli.print.Text;
 import java.time.Instant;
 
 /** Formats key-value pairs as text, table rows and JSON. */
-public final class Entries {
-    private Entries() {}
+public final class KeyValueFormatter {
+    private KeyValueFormatter() {}
 
     /** Writes the fields of a key-value pair into the current JSON object. */
     public static void fields(Json json, KeyValue entry, boolean withValue) {
@@ -23,7 +23,7 @@ public final class Entries {
                 .id("lease_id", entry.getLeaseId())
                 .field("created_at_ms", entry.getCreatedAtMs())
                 .field("modified_at_ms", entry.getModifiedAtMs())
-                .field("modified_by", by(entry));
+                .field("modified_by", modifiedBy(entry));
     }
 
     /** Writes a key-value pair as a named JSON object. */
@@ -34,7 +34,7 @@ public final class Entries {
     }
 
     /** Formats a key-value pair with its metadata, one field per line. */
-    static String sheet(KeyValue entry) {
+    static String details(KeyValue entry) {
         Table table = new Table(1, "", "");
         table.row("key", Text.line(entry.getKey()));
         table.row("value", Text.line(entry.getValue()));
@@ -42,7 +42,7 @@ public final class Entries {
         table.row("created at", Long.toString(entry.getCreateRevision()));
         table.row("version", Long.toString(entry.getVersion()));
         table.row("lease", lease(entry));
-        table.row("modified", time(entry.getModifiedAtMs()) + " by " + by(entry));
+        table.row("modified", time(entry.getModifiedAtMs()) + " by " + modifiedBy(entry));
         return table.render(0, false);
     }
 
@@ -81,8 +81,8 @@ public final class Entries {
      * Prepares a value for output. On a terminal, control characters other than newlines and tabs are escaped, so that
      * a stored value cannot inject escape sequences.
      */
-    static ByteString shown(ByteString value, boolean onScreen) {
-        if (!onScreen) {
+    static ByteString printable(ByteString value, boolean onTerminal) {
+        if (!onTerminal) {
             return value;
         }
         for (int i = 0; i < value.size(); i++) {
@@ -102,7 +102,7 @@ public final class Entries {
         return entry.getLeaseId() == 0 ? "-" : Long.toString(entry.getLeaseId());
     }
 
-    private static String by(KeyValue entry) {
+    private static String modifiedBy(KeyValue entry) {
         return entry.getModifiedBy().isEmpty() ? "anonymous" : entry.getModifiedBy();
     }
 }
