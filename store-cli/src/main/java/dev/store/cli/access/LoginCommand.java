@@ -8,10 +8,10 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.ConnectionConfig;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
+import dev.store.cli.contextfile.ClusterContext;
+import dev.store.cli.contextfile.ClusterContexts;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.known.KnownCluster;
-import dev.store.cli.known.KnownClusters;
-import dev.store.cli.known.KnownFile;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import java.io.IOException;
@@ -67,11 +67,11 @@ public final class LoginCommand extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        KnownFile file = KnownFile.of(context.environment());
-        KnownClusters contexts = file.read();
+        ContextsFile file = ContextsFile.of(context.environment());
+        ClusterContexts contexts = file.read();
         ConnectionConfig connection = cluster.config(context.environment());
         String name = connection.context().isEmpty() ? freeName(contexts) : connection.context();
-        KnownCluster saved = contexts.all().getOrDefault(name, KnownCluster.unknown());
+        ClusterContext saved = contexts.all().getOrDefault(name, ClusterContext.empty());
         String userName = userName(saved);
         LoginRequest request = LoginRequest.newBuilder()
                 .setUser(userName)
@@ -79,17 +79,17 @@ public final class LoginCommand extends CallCommand {
                 .setTtlMs(Durations.parseMillis("--ttl", ttl))
                 .build();
         LoginResponse response = calls.unary(AccessMethods.login(), request);
-        KnownCluster changed = (connection.context().isEmpty() ? contextFrom(connection.variables()) : saved)
-                .with(KnownCluster.USER, userName)
-                .with(KnownCluster.TOKEN, response.getToken());
-        KnownClusters all = contexts.with(name, changed);
+        ClusterContext changed = (connection.context().isEmpty() ? contextFrom(connection.variables()) : saved)
+                .with(ClusterContext.USER, userName)
+                .with(ClusterContext.TOKEN, response.getToken());
+        ClusterContexts all = contexts.with(name, changed);
         boolean first = contexts.current().isEmpty() && connection.context().isEmpty();
-        file.write(first ? all.using(name) : all);
+        file.write(first ? all.withCurrent(name) : all);
         return print(userName, name, response, first || contexts.current().equals(name));
     }
 
-    private String userName(KnownCluster saved) {
-        String last = saved.get(KnownCluster.USER);
+    private String userName(ClusterContext saved) {
+        String last = saved.get(ClusterContext.USER);
         String userName = !user.isEmpty()
                 ? user
                 : !last.isEmpty() ? last : context.environment().getOrDefault("USER", "");
@@ -99,7 +99,7 @@ public final class LoginCommand extends CallCommand {
         return userName;
     }
 
-    private static String freeName(KnownClusters contexts) {
+    private static String freeName(ClusterContexts contexts) {
         String name = "default";
         for (int number = 2; contexts.all().containsKey(name); number++) {
             name = "default-" + number;
@@ -107,13 +107,13 @@ public final class LoginCommand extends CallCommand {
         return name;
     }
 
-    private static KnownCluster contextFrom(Map<String, String> variables) {
-        return KnownCluster.unknown()
-                .with(KnownCluster.ENDPOINTS, variables.getOrDefault("STORE_ENDPOINTS", ""))
-                .with(KnownCluster.CA, ConnectionConfig.absolute(variables.getOrDefault("STORE_CA", "")))
-                .with(KnownCluster.CERT, ConnectionConfig.absolute(variables.getOrDefault("STORE_CERT", "")))
-                .with(KnownCluster.KEY, ConnectionConfig.absolute(variables.getOrDefault("STORE_KEY", "")))
-                .with(KnownCluster.SERVER_NAME, variables.getOrDefault("STORE_SERVER_NAME", ""));
+    private static ClusterContext contextFrom(Map<String, String> variables) {
+        return ClusterContext.empty()
+                .with(ClusterContext.ENDPOINTS, variables.getOrDefault("STORE_ENDPOINTS", ""))
+                .with(ClusterContext.CA, ConnectionConfig.absolute(variables.getOrDefault("STORE_CA", "")))
+                .with(ClusterContext.CERT, ConnectionConfig.absolute(variables.getOrDefault("STORE_CERT", "")))
+                .with(ClusterContext.KEY, ConnectionConfig.absolute(variables.getOrDefault("STORE_KEY", "")))
+                .with(ClusterContext.SERVER_NAME, variables.getOrDefault("STORE_SERVER_NAME", ""));
     }
 
     private int print(String userName, String name, LoginResponse response, boolean current) throws IOException {

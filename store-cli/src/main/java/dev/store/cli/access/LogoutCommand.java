@@ -7,10 +7,10 @@ import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
+import dev.store.cli.contextfile.ClusterContext;
+import dev.store.cli.contextfile.ClusterContexts;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.known.KnownCluster;
-import dev.store.cli.known.KnownClusters;
-import dev.store.cli.known.KnownFile;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -24,11 +24,11 @@ public final class LogoutCommand extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        KnownFile file = KnownFile.of(context.environment());
-        KnownClusters contexts = file.read();
+        ContextsFile file = ContextsFile.of(context.environment());
+        ClusterContexts contexts = file.read();
         String name = cluster.config(context.environment()).context();
-        KnownCluster saved = contexts.all().get(name);
-        if (saved == null || saved.get(KnownCluster.TOKEN).isEmpty()) {
+        ClusterContext saved = contexts.all().get(name);
+        if (saved == null || saved.get(ClusterContext.TOKEN).isEmpty()) {
             context.err().println("store: not logged in");
             return ExitCode.NO;
         }
@@ -41,7 +41,7 @@ public final class LogoutCommand extends CallCommand {
                         .println("store: the token was deleted locally, but may still be valid: " + e.getMessage());
             }
         }
-        file.write(contexts.with(name, saved.with(KnownCluster.TOKEN, "")));
+        file.write(contexts.with(name, saved.with(ClusterContext.TOKEN, "")));
         context.println(
                 json() ? new Json().object().field("context", name).endObject().take() : "logged out, context " + name);
         return ExitCode.OK;

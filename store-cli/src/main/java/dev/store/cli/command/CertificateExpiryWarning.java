@@ -1,6 +1,6 @@
 package dev.store.cli.command;
 
-import dev.store.cli.known.KnownFile;
+import dev.store.cli.contextfile.ContextsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +17,10 @@ final class CertificateExpiryWarning {
 
     private CertificateExpiryWarning() {}
 
-    static void warn(X509Certificate certificate, @Nullable String path, KnownFile contextsFile, Context context) {
+    static void warn(X509Certificate certificate, @Nullable String path, ContextsFile contextsFile, Context context) {
         Duration left =
                 Duration.between(Instant.now(), certificate.getNotAfter().toInstant());
-        if (left.compareTo(WARNING_PERIOD) < 0 && isDue(contextsFile.folder())) {
+        if (left.compareTo(WARNING_PERIOD) < 0 && isDue(contextsFile.directory())) {
             context.err()
                     .println("store: your certificate " + path + " expires in " + left.toDays()
                             + " days; if `store cert` issued it, run `store cert renew`");

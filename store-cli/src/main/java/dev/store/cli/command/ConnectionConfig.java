@@ -4,9 +4,9 @@ import dev.store.api.text.TokenText;
 import dev.store.api.tls.TlsFiles;
 import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
-import dev.store.cli.known.KnownCluster;
-import dev.store.cli.known.KnownClusters;
-import dev.store.cli.known.KnownFile;
+import dev.store.cli.contextfile.ClusterContext;
+import dev.store.cli.contextfile.ClusterContexts;
+import dev.store.cli.contextfile.ContextsFile;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,12 +26,12 @@ public final class ConnectionConfig {
     private static final String SYSTEM = "system";
     private static final String TOKEN = "STORE_TOKEN";
 
-    private final KnownFile file;
+    private final ContextsFile file;
     private final String context;
     private final String endpoints;
     private final Map<String, String> security = new LinkedHashMap<>();
 
-    private ConnectionConfig(KnownFile file, String context, String endpoints) {
+    private ConnectionConfig(ContextsFile file, String context, String endpoints) {
         this.file = file;
         this.context = context;
         this.endpoints = endpoints;
@@ -44,29 +44,29 @@ public final class ConnectionConfig {
             throw new IllegalArgumentException((endpoints != null ? "--endpoints" : "STORE_ENDPOINTS")
                     + ": set but empty (expected: HOST:PORT,…, or not set at all)");
         }
-        KnownFile file = KnownFile.of(environment);
+        ContextsFile file = ContextsFile.of(environment);
         String name = options.context != null ? options.context : environment.get("STORE_CONTEXT");
-        KnownClusters known = file.read();
+        ClusterContexts known = file.read();
         String used = name != null ? name : known.current();
-        KnownCluster cluster = used.isEmpty() ? KnownCluster.unknown() : known.named(used);
+        ClusterContext cluster = used.isEmpty() ? ClusterContext.empty() : known.named(used);
         if (name == null && explicit != null && !covers(cluster, explicit)) {
             used = "";
-            cluster = KnownCluster.unknown();
+            cluster = ClusterContext.empty();
         }
-        String contextEndpoints = cluster.get(KnownCluster.ENDPOINTS);
+        String contextEndpoints = cluster.get(ClusterContext.ENDPOINTS);
         ConnectionConfig config = new ConnectionConfig(file, used, explicit != null ? explicit : contextEndpoints.isEmpty() ? ENDPOINTS_DEFAULT : contextEndpoints);
-        config.set("STORE_CA", options.ca, environment, config.file(cluster, KnownCluster.CA));
-        boolean ownCert = config.set("STORE_CERT", options.cert, environment, config.file(cluster, KnownCluster.CERT));
+        config.set("STORE_CA", options.ca, environment, config.file(cluster, ClusterContext.CA));
+        boolean ownCert = config.set("STORE_CERT", options.cert, environment, config.file(cluster, ClusterContext.CERT));
         // The context's key does not match an explicitly given certificate.
-        config.set("STORE_KEY", options.key, environment, ownCert ? "" : config.file(cluster, KnownCluster.KEY));
-        config.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(KnownCluster.SERVER_NAME));
+        config.set("STORE_KEY", options.key, environment, ownCert ? "" : config.file(cluster, ClusterContext.KEY));
+        config.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(ClusterContext.SERVER_NAME));
         // An explicitly given certificate replaces the identity of the context's token.
-        config.set(TOKEN, options.token, environment, ownCert ? "" : config.file(cluster, KnownCluster.TOKEN));
+        config.set(TOKEN, options.token, environment, ownCert ? "" : config.file(cluster, ClusterContext.TOKEN));
         return config;
     }
 
-    private static boolean covers(KnownCluster cluster, String explicit) {
-        String own = cluster.get(KnownCluster.ENDPOINTS);
+    private static boolean covers(ClusterContext cluster, String explicit) {
+        String own = cluster.get(ClusterContext.ENDPOINTS);
         if (own.isEmpty()) {
             return false;
         }
@@ -85,13 +85,13 @@ public final class ConnectionConfig {
     }
 
     /** Resolves a file name from a context. Relative paths are relative to the directory of the contexts file. */
-    private String file(KnownCluster cluster, String field) {
+    private String file(ClusterContext cluster, String field) {
         String value = cluster.get(field);
-        boolean token = field.equals(KnownCluster.TOKEN);
+        boolean token = field.equals(ClusterContext.TOKEN);
         if (value.isEmpty() || (token && !value.startsWith("@")) || value.equals(SYSTEM)) {
             return value;
         }
-        Path directory = file.folder();
+        Path directory = file.directory();
         String path = token ? value.substring(1) : value;
         return (token ? "@" : "")
                 + (directory == null ? path : directory.resolve(path).toString());

@@ -6,10 +6,10 @@ import dev.store.cli.command.ConnectionConfig;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
 import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.contextfile.ClusterContext;
+import dev.store.cli.contextfile.ClusterContexts;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.known.KnownCluster;
-import dev.store.cli.known.KnownClusters;
-import dev.store.cli.known.KnownFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -75,27 +75,27 @@ final class ContextAdd extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        KnownFile file = KnownFile.of(context.environment());
-        KnownClusters contexts = file.read();
-        KnownCluster cluster = contexts.all().getOrDefault(name, KnownCluster.unknown());
+        ContextsFile file = ContextsFile.of(context.environment());
+        ClusterContexts contexts = file.read();
+        ClusterContext cluster = contexts.all().getOrDefault(name, ClusterContext.empty());
         if (endpoints != null && !endpoints.isEmpty()) {
             var unused = Endpoint.parseList(endpoints);
         }
-        cluster = set(cluster, KnownCluster.ENDPOINTS, endpoints);
-        cluster = set(cluster, KnownCluster.CA, absolute(ca));
-        cluster = set(cluster, KnownCluster.CERT, absolute(cert));
-        cluster = set(cluster, KnownCluster.KEY, absolute(key));
-        cluster = set(cluster, KnownCluster.SERVER_NAME, serverName);
+        cluster = set(cluster, ClusterContext.ENDPOINTS, endpoints);
+        cluster = set(cluster, ClusterContext.CA, absolute(ca));
+        cluster = set(cluster, ClusterContext.CERT, absolute(cert));
+        cluster = set(cluster, ClusterContext.KEY, absolute(key));
+        cluster = set(cluster, ClusterContext.SERVER_NAME, serverName);
         if (token != null) {
-            cluster = cluster.with(KnownCluster.USER, "");
-            cluster = set(cluster, KnownCluster.TOKEN, storedToken(token));
+            cluster = cluster.with(ClusterContext.USER, "");
+            cluster = set(cluster, ClusterContext.TOKEN, storedToken(token));
         }
-        KnownClusters changed = contexts.with(name, cluster);
-        file.write(contexts.all().isEmpty() ? changed.using(name) : changed);
+        ClusterContexts changed = contexts.with(name, cluster);
+        file.write(contexts.all().isEmpty() ? changed.withCurrent(name) : changed);
         return ExitCode.OK;
     }
 
-    private static KnownCluster set(KnownCluster cluster, String field, @Nullable String value) {
+    private static ClusterContext set(ClusterContext cluster, String field, @Nullable String value) {
         return value == null ? cluster : cluster.with(field, value);
     }
 

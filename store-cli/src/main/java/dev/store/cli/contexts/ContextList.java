@@ -3,9 +3,9 @@ package dev.store.cli.contexts;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
 import dev.store.cli.command.OfflineCommand;
-import dev.store.cli.known.KnownCluster;
-import dev.store.cli.known.KnownClusters;
-import dev.store.cli.known.KnownFile;
+import dev.store.cli.contextfile.ClusterContext;
+import dev.store.cli.contextfile.ClusterContexts;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.print.Columns;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,11 +19,11 @@ final class ContextList extends OfflineCommand {
             .field((json, row) -> json.field("current", row.current))
             .cell("", row -> row.current ? "*" : "")
             .text("NAME", "name", Row::name)
-            .text("ENDPOINTS", "endpoints", row -> row.cluster.get(KnownCluster.ENDPOINTS))
+            .text("ENDPOINTS", "endpoints", row -> row.cluster.get(ClusterContext.ENDPOINTS))
             .flexible()
-            .text("USER", "user", row -> row.cluster.get(KnownCluster.USER));
+            .text("USER", "user", row -> row.cluster.get(ClusterContext.USER));
 
-    private record Row(String name, KnownCluster cluster, boolean current) {}
+    private record Row(String name, ClusterContext cluster, boolean current) {}
 
     ContextList(Context context) {
         super(context);
@@ -31,7 +31,7 @@ final class ContextList extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        KnownClusters saved = KnownFile.of(context.environment()).read();
+        ClusterContexts saved = ContextsFile.of(context.environment()).read();
         List<Row> rows = new ArrayList<>();
         saved.all().forEach((name, cluster) -> rows.add(new Row(name, cluster, name.equals(saved.current()))));
         Listing<Row> contexts = new Listing<>(context, json(), "contexts", COLUMNS);

@@ -2,8 +2,8 @@ package dev.store.cli.contexts;
 
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.known.KnownFile;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,7 +20,7 @@ final class ContextRemove extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        KnownFile file = KnownFile.of(context.environment());
+        ContextsFile file = ContextsFile.of(context.environment());
         file.write(file.read().without(name));
         return ExitCode.OK;
     }

@@ -2,10 +2,10 @@ package dev.store.cli.contexts;
 
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.contextfile.ClusterContext;
+import dev.store.cli.contextfile.ClusterContexts;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.known.KnownCluster;
-import dev.store.cli.known.KnownClusters;
-import dev.store.cli.known.KnownFile;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import java.io.IOException;
@@ -17,12 +17,12 @@ import picocli.CommandLine.Parameters;
 @Command(name = "show", header = "Show the settings of a context, except its token.")
 final class ContextShow extends OfflineCommand {
     private static final List<String> SHOWN = List.of(
-            KnownCluster.ENDPOINTS,
-            KnownCluster.CA,
-            KnownCluster.CERT,
-            KnownCluster.KEY,
-            KnownCluster.SERVER_NAME,
-            KnownCluster.USER);
+            ClusterContext.ENDPOINTS,
+            ClusterContext.CA,
+            ClusterContext.CERT,
+            ClusterContext.KEY,
+            ClusterContext.SERVER_NAME,
+            ClusterContext.USER);
 
     @Parameters(
             index = "0",
@@ -37,14 +37,14 @@ final class ContextShow extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        KnownClusters contexts = KnownFile.of(context.environment()).read();
+        ClusterContexts contexts = ContextsFile.of(context.environment()).read();
         String shown = name.isEmpty() ? contexts.current() : name;
         if (shown.isEmpty()) {
             context.err().println("store: no current context");
             return ExitCode.NO;
         }
-        KnownCluster cluster = contexts.named(shown);
-        boolean token = !cluster.get(KnownCluster.TOKEN).isEmpty();
+        ClusterContext cluster = contexts.named(shown);
+        boolean token = !cluster.get(ClusterContext.TOKEN).isEmpty();
         if (json()) {
             Json document = new Json().object().field("name", shown);
             SHOWN.forEach(field -> document.field(field.replace('-', '_'), cluster.get(field)));

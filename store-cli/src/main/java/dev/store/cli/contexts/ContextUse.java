@@ -2,8 +2,8 @@ package dev.store.cli.contexts;
 
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.known.KnownFile;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,8 +28,8 @@ final class ContextUse extends OfflineCommand {
             throw new IllegalArgumentException(
                     "context: " + (none ? "a name and --none" : "none") + " (expected: a name, or --none)");
         }
-        KnownFile file = KnownFile.of(context.environment());
-        file.write(file.read().using(name));
+        ContextsFile file = ContextsFile.of(context.environment());
+        file.write(file.read().withCurrent(name));
         return ExitCode.OK;
     }
 }

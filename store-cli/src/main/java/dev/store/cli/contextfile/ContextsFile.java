@@ -1,4 +1,4 @@
-package dev.store.cli.known;
+package dev.store.cli.contextfile;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.files.InputFiles;
@@ -19,16 +19,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the contexts file. Only its owner may read the file, because it holds tokens. */
-public final class KnownFile {
+public final class ContextsFile {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
-    private static final Set<PosixFilePermission> OWNERS_FOLDER = EnumSet.of(
+    private static final Set<PosixFilePermission> OWNER_ONLY_DIRECTORY = EnumSet.of(
             PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
-    private static final int MOST_BYTES = 1024 * 1024;
+    private static final int MAX_BYTES = 1024 * 1024;
 
     private final @Nullable String path;
 
-    private KnownFile(@Nullable String path) {
+    private ContextsFile(@Nullable String path) {
         this.path = path;
     }
 
@@ -36,21 +36,21 @@ public final class KnownFile {
      * Returns the file that the environment selects, which may not exist yet. {@code STORE_CONFIG} also names the settings of
      * a node, so it is ignored when its file holds such settings.
      */
-    public static KnownFile of(Map<String, String> environment) {
+    public static ContextsFile of(Map<String, String> environment) {
         String own = environment.getOrDefault("STORE_CONTEXTS_FILE", "");
         if (!own.isEmpty()) {
-            return new KnownFile(own);
+            return new ContextsFile(own);
         }
         String shared = environment.getOrDefault("STORE_CONFIG", "");
         if (!shared.isEmpty() && !holdsNodeSettings(new File(shared))) {
-            return new KnownFile(shared);
+            return new ContextsFile(shared);
         }
-        String folder = environment.get("XDG_CONFIG_HOME");
-        if (folder == null || folder.isEmpty()) {
+        String directory = environment.get("XDG_CONFIG_HOME");
+        if (directory == null || directory.isEmpty()) {
             String home = environment.get("HOME");
-            folder = home == null || home.isEmpty() ? null : home + "/.config";
+            directory = home == null || home.isEmpty() ? null : home + "/.config";
         }
-        return new KnownFile(folder == null ? null : folder + "/store/contexts.yaml");
+        return new ContextsFile(directory == null ? null : directory + "/store/contexts.yaml");
     }
 
     private static boolean holdsNodeSettings(File file) {
@@ -59,7 +59,7 @@ public final class KnownFile {
         }
         try {
             String text = content(file);
-            return PlainYaml.read(text) == null && AnyYaml.isNodeSettings(text);
+            return FastYamlParser.read(text) == null && FullYamlParser.isNodeSettings(text);
         } catch (IOException | IllegalArgumentException e) {
             return false; // Reading it as contexts reports the problem.
         }
@@ -67,7 +67,7 @@ public final class KnownFile {
 
     private static String content(File file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
-            return Utf8Text.of(ByteString.copyFrom(InputFiles.read(in, "content", MOST_BYTES)));
+            return Utf8Text.of(ByteString.copyFrom(InputFiles.read(in, "content", MAX_BYTES)));
         }
     }
 
@@ -78,33 +78,33 @@ public final class KnownFile {
     }
 
     /** Returns the file's directory, or null if the environment defines no location. */
-    public @Nullable Path folder() {
+    public @Nullable Path directory() {
         return path == null ? null : Path.of(path).toAbsolutePath().getParent();
     }
 
     /** Reads the contexts. A missing file has none. */
-    public KnownClusters read() {
+    public ClusterContexts read() {
         // Every command runs this, usually without a file. java.io is already loaded, while java.nio takes time to
         // load.
         File file = path == null ? null : new File(path);
         if (file == null || !file.exists()) {
-            return KnownClusters.NONE;
+            return ClusterContexts.NONE;
         }
         if (file.isDirectory()) {
-            throw damaged("a directory (expected: a contexts file)");
+            throw invalidFile("a directory (expected: a contexts file)");
         }
         try {
             String text = content(file);
-            KnownClusters plain = PlainYaml.read(text);
-            return plain != null ? plain : AnyYaml.read(text);
+            ClusterContexts plain = FastYamlParser.read(text);
+            return plain != null ? plain : FullYamlParser.read(text);
         } catch (IOException e) {
-            throw damaged("cannot be read: " + e);
+            throw invalidFile("cannot be read: " + e);
         } catch (IllegalArgumentException e) {
-            throw damaged(String.valueOf(e.getMessage()));
+            throw invalidFile(String.valueOf(e.getMessage()));
         }
     }
 
-    private LocalFailure damaged(String why) {
+    private LocalFailure invalidFile(String why) {
         return new LocalFailure(
                 "LOCAL_FAILURE",
                 path + ": " + why,
@@ -113,7 +113,7 @@ public final class KnownFile {
     }
 
     /** Replaces the file atomically. */
-    public void write(KnownClusters clusters) throws IOException {
+    public void write(ClusterContexts clusters) throws IOException {
         if (path == null) {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
@@ -123,19 +123,19 @@ public final class KnownFile {
         }
         Path file = Path.of(path).toAbsolutePath();
         if (InputFiles.isPipe(file)) {
-            throw damaged("a pipe or device, in which contexts cannot be saved (expected: a regular file)");
+            throw invalidFile("a pipe or device, in which contexts cannot be saved (expected: a regular file)");
         }
         // The file may be a symbolic link, which must be preserved.
         Path real = Files.exists(file) ? file.toRealPath() : file;
-        Path folder = real.getParent();
-        if (folder == null) {
+        Path directory = real.getParent();
+        if (directory == null) {
             throw new IOException(file + ": not a valid file path");
         }
-        if (!Files.exists(folder)) {
-            Files.createDirectories(folder);
-            restrict(folder, OWNERS_FOLDER);
+        if (!Files.exists(directory)) {
+            Files.createDirectories(directory);
+            restrict(directory, OWNER_ONLY_DIRECTORY);
         }
-        Path part = Files.createTempFile(folder, "contexts", ".part");
+        Path part = Files.createTempFile(directory, "contexts", ".part");
         try {
             restrict(part, OWNER_ONLY);
             Files.writeString(part, text(clusters));
@@ -154,7 +154,7 @@ public final class KnownFile {
         }
     }
 
-    private static String text(KnownClusters clusters) {
+    private static String text(ClusterContexts clusters) {
         StringBuilder text = new StringBuilder("# Written by `store context` and `store login`. It holds tokens.\n");
         if (!clusters.current().isEmpty()) {
             text.append("current: ").append(quoted(clusters.current())).append('\n');
@@ -162,7 +162,7 @@ public final class KnownFile {
         text.append("contexts:\n");
         clusters.all().forEach((name, known) -> {
             text.append("  ").append(name).append(":\n");
-            for (String field : KnownCluster.FIELDS) {
+            for (String field : ClusterContext.FIELDS) {
                 if (!known.get(field).isEmpty()) {
                     text.append("    ")
                             .append(field)

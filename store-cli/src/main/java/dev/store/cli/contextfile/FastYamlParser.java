@@ -1,4 +1,4 @@
-package dev.store.cli.known;
+package dev.store.cli.contextfile;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -6,20 +6,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fast parser for the contexts file, limited to the YAML subset that the CLI itself writes. Every command reads the
- * file, and the full parser, {@link AnyYaml}, takes longer to load than a request to the cluster. This class avoids
+ * file, and the full parser, {@link FullYamlParser}, takes longer to load than a request to the cluster. This class avoids
  * lambdas for the same reason.
  */
-final class PlainYaml {
+final class FastYamlParser {
     private String current = "";
-    private final Map<String, KnownCluster> all = new LinkedHashMap<>();
+    private final Map<String, ClusterContext> all = new LinkedHashMap<>();
     private @Nullable Map<String, String> open;
     private boolean inContexts;
 
-    private PlainYaml() {}
+    private FastYamlParser() {}
 
     /** Parses the text, or returns null if it needs the full YAML parser. */
-    static @Nullable KnownClusters read(String text) {
-        PlainYaml yaml = new PlainYaml();
+    static @Nullable ClusterContexts read(String text) {
+        FastYamlParser yaml = new FastYamlParser();
         int from = 0;
         while (from < text.length()) {
             int end = text.indexOf('\n', from);
@@ -30,7 +30,7 @@ final class PlainYaml {
             }
             from = end + 1;
         }
-        return new KnownClusters(yaml.current, yaml.all);
+        return new ClusterContexts(yaml.current, yaml.all);
     }
 
     private boolean line(String line) {
@@ -73,11 +73,11 @@ final class PlainYaml {
     private boolean begin(String name) {
         Map<String, String> fields = new LinkedHashMap<>();
         open = fields;
-        return all.put(name, new KnownCluster(fields)) == null;
+        return all.put(name, new ClusterContext(fields)) == null;
     }
 
     private boolean field(String name, String value) {
-        return open != null && KnownCluster.FIELDS.contains(name) && open.put(name, value) == null;
+        return open != null && ClusterContext.FIELDS.contains(name) && open.put(name, value) == null;
     }
 
     /** Parses a double-quoted string without escapes, and returns null for anything else. */

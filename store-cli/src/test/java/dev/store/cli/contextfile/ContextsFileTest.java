@@ -1,4 +1,4 @@
-package dev.store.cli.known;
+package dev.store.cli.contextfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,51 +15,51 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the contexts file: the fast parser reads files that the CLI wrote, and the full parser reads edited files. */
-class KnownFileTest {
+class ContextsFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private KnownFile file() {
-        return KnownFile.of(
-                Map.of("STORE_CONFIG", folder.resolve("contexts.yaml").toString()));
+    private ContextsFile file() {
+        return ContextsFile.of(
+                Map.of("STORE_CONFIG", directory.resolve("contexts.yaml").toString()));
     }
 
-    private KnownClusters read(String text) throws IOException {
-        Files.writeString(folder.resolve("contexts.yaml"), text);
+    private ClusterContexts read(String text) throws IOException {
+        Files.writeString(directory.resolve("contexts.yaml"), text);
         return file().read();
     }
 
     @Test
-    void whatIsWrittenIsReadTheQuickWay() throws IOException {
-        KnownCluster prod = KnownCluster.unknown()
-                .with(KnownCluster.ENDPOINTS, "[::1]:7400,b:7410")
-                .with(KnownCluster.CA, "/home/ä b/ca.pem")
-                .with(KnownCluster.TOKEN, "0123");
-        KnownClusters clusters = KnownClusters.NONE
+    void theFastParserReadsAWrittenFile() throws IOException {
+        ClusterContext prod = ClusterContext.empty()
+                .with(ClusterContext.ENDPOINTS, "[::1]:7400,b:7410")
+                .with(ClusterContext.CA, "/home/ä b/ca.pem")
+                .with(ClusterContext.TOKEN, "0123");
+        ClusterContexts clusters = ClusterContexts.NONE
                 .with("prod-1", prod)
-                .with("empty", KnownCluster.unknown())
-                .using("prod-1");
+                .with("empty", ClusterContext.empty())
+                .withCurrent("prod-1");
 
         file().write(clusters);
 
-        KnownClusters read = PlainYaml.read(Files.readString(folder.resolve("contexts.yaml")));
+        ClusterContexts read = FastYamlParser.read(Files.readString(directory.resolve("contexts.yaml")));
         assertThat(read).isNotNull();
         assertThat(read.current()).isEqualTo("prod-1");
         assertThat(read.all().keySet()).containsExactly("prod-1", "empty");
-        for (String field : KnownCluster.FIELDS) {
+        for (String field : ClusterContext.FIELDS) {
             assertThat(read.named("prod-1").get(field)).isEqualTo(prod.get(field));
         }
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("contexts.yaml"))))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("contexts.yaml"))))
                 .isEqualTo("rw-------");
     }
 
     @Test
-    void textsWithQuotesAndBackslashesComeBackAsTheyWere() throws IOException {
+    void stringsWithQuotesAndBackslashesRoundTrip() throws IOException {
         String odd = "C:\\store \"ca\"\t.pem";
 
-        file().write(KnownClusters.NONE.with("a", KnownCluster.unknown().with(KnownCluster.CA, odd)));
+        file().write(ClusterContexts.NONE.with("a", ClusterContext.empty().with(ClusterContext.CA, odd)));
 
-        assertThat(file().read().named("a").get(KnownCluster.CA)).isEqualTo(odd);
+        assertThat(file().read().named("a").get(ClusterContext.CA)).isEqualTo(odd);
     }
 
     @ParameterizedTest
@@ -71,13 +71,13 @@ class KnownFileTest {
                 "{\"current\": \"a\", \"contexts\": {\"a\": {\"endpoints\": \"h:1,i:2\", \"token\": \"0123\"}}}",
                 "---\ncurrent: \"a\"\n\n  # indented\ncontexts: {a: {endpoints: 'h:1,i:2', token: 0123}}\n"
             })
-    void whatPeopleWriteIsRead(String text) throws IOException {
-        KnownClusters read = read(text);
+    void editedFilesAreRead(String text) throws IOException {
+        ClusterContexts read = read(text);
 
-        assertThat(read.currentOne()).isNotNull();
-        assertThat(read.named("a").get(KnownCluster.ENDPOINTS)).isEqualTo("h:1,i:2");
-        assertThat(read.named("a").get(KnownCluster.TOKEN)).isEqualTo("0123");
-        assertThat(read.named("a").get(KnownCluster.CA)).isEmpty();
+        assertThat(read.currentContext()).isNotNull();
+        assertThat(read.named("a").get(ClusterContext.ENDPOINTS)).isEqualTo("h:1,i:2");
+        assertThat(read.named("a").get(ClusterContext.TOKEN)).isEqualTo("0123");
+        assertThat(read.named("a").get(ClusterContext.CA)).isEmpty();
     }
 
     @ParameterizedTest
@@ -91,56 +91,56 @@ class KnownFileTest {
                 "contexts: [",
                 "hello"
             })
-    void whatIsWrongIsNamedWithTheFile(String text) {
+    void aParseErrorNamesTheFile(String text) {
         assertThatThrownBy(() -> read(text))
                 .hasMessageContaining("contexts.yaml: ")
                 .hasMessageContaining("expected");
     }
 
     @Test
-    void anEmptyFileAndNoneSayNothing() throws IOException {
+    void anEmptyOrMissingFileHasNoContexts() throws IOException {
         assertThat(file().read().all()).isEmpty();
         assertThat(read("").all()).isEmpty();
         assertThat(read("# nothing yet\n").all()).isEmpty();
-        assertThat(KnownFile.of(Map.of()).read().all()).isEmpty();
+        assertThat(ContextsFile.of(Map.of()).read().all()).isEmpty();
     }
 
     @Test
-    void aFileInUtf16IsReadOrNamed() throws IOException {
-        Files.write(folder.resolve("contexts.yaml"), "contexts:\n".getBytes(StandardCharsets.UTF_16));
+    void aUtf16FileIsRejectedWithItsName() throws IOException {
+        Files.write(directory.resolve("contexts.yaml"), "contexts:\n".getBytes(StandardCharsets.UTF_16));
 
         assertThatThrownBy(() -> file().read()).hasMessageContaining("contexts.yaml");
     }
 
     @Test
     void aLinkStaysALink() throws IOException {
-        Path real = Files.writeString(folder.resolve("dotfiles.yaml"), "contexts:\n");
-        Files.createSymbolicLink(folder.resolve("contexts.yaml"), real);
+        Path real = Files.writeString(directory.resolve("dotfiles.yaml"), "contexts:\n");
+        Files.createSymbolicLink(directory.resolve("contexts.yaml"), real);
 
-        file().write(KnownClusters.NONE.with("a", KnownCluster.unknown().with(KnownCluster.ENDPOINTS, "h:1")));
+        file().write(ClusterContexts.NONE.with("a", ClusterContext.empty().with(ClusterContext.ENDPOINTS, "h:1")));
 
-        assertThat(folder.resolve("contexts.yaml")).isSymbolicLink();
+        assertThat(directory.resolve("contexts.yaml")).isSymbolicLink();
         assertThat(real).content().contains("h:1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"node:\n  name: n1\ntls:\n", "cluster.name: shop\n", "{\"tls\": {\"mode\": \"require\"}}"})
     void theSettingsOfANodeAreNeitherReadNorOverwritten(String settings) throws IOException {
-        Path node = Files.writeString(folder.resolve("store.yaml"), settings);
-        KnownFile file = KnownFile.of(Map.of("STORE_CONFIG", node.toString(), "XDG_CONFIG_HOME", folder.toString()));
+        Path node = Files.writeString(directory.resolve("store.yaml"), settings);
+        ContextsFile file = ContextsFile.of(Map.of("STORE_CONFIG", node.toString(), "XDG_CONFIG_HOME", directory.toString()));
 
         assertThat(file.read().all()).isEmpty();
-        file.write(KnownClusters.NONE.with("a", KnownCluster.unknown()));
+        file.write(ClusterContexts.NONE.with("a", ClusterContext.empty()));
 
         assertThat(node).hasContent(settings);
-        assertThat(folder.resolve("store/contexts.yaml")).content().contains("  a:");
+        assertThat(directory.resolve("store/contexts.yaml")).content().contains("  a:");
     }
 
     @Test
     void everyReleasedSectionIdentifiesTheSettingsOfANode() throws IOException {
         assertThat(Files.readAllLines(Path.of("../store-server/src/test/resources/released/settings.txt")))
                 .isNotEmpty()
-                .allMatch(line -> AnyYaml.isNodeSettings(line.substring(0, line.indexOf('.')) + ": {}"));
+                .allMatch(line -> FullYamlParser.isNodeSettings(line.substring(0, line.indexOf('.')) + ": {}"));
     }
 
     @Test
@@ -149,8 +149,8 @@ class KnownFileTest {
     }
 
     @Test
-    void theVariableForContextsAloneWins() {
-        assertThat(KnownFile.of(Map.of("STORE_CONTEXTS_FILE", "/a.yaml", "STORE_CONFIG", "/b.yaml")))
+    void storeContextsFileOverridesStoreConfig() {
+        assertThat(ContextsFile.of(Map.of("STORE_CONTEXTS_FILE", "/a.yaml", "STORE_CONFIG", "/b.yaml")))
                 .hasToString("/a.yaml");
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.cli.known;
+package dev.store.cli.contextfile;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /** Parses a contexts file with a full YAML parser, which accepts comments, all quoting styles, lists and JSON. */
-final class AnyYaml {
+final class FullYamlParser {
     private static final Set<String> NODE_SECTIONS = Set.of(
             "access",
             "audit",
@@ -33,31 +33,31 @@ final class AnyYaml {
             "tls",
             "tracing");
 
-    private AnyYaml() {}
+    private FullYamlParser() {}
 
     /**
      * Parses the text of a contexts file.
      *
      * @throws IllegalArgumentException if the text is not YAML, or not a valid contexts file
      */
-    static KnownClusters read(String text) {
+    static ClusterContexts read(String text) {
         Object document = load(text);
         if (document == null || "".equals(document)) {
-            return KnownClusters.NONE;
+            return ClusterContexts.NONE;
         }
         String current = "";
-        Map<String, KnownCluster> all = new LinkedHashMap<>();
+        Map<String, ClusterContext> all = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : mapping("the file", document).entrySet()) {
             switch (String.valueOf(entry.getKey())) {
                 case "current" -> current = scalar("current", entry.getValue());
                 case "contexts" ->
                     mapping("contexts", entry.getValue())
                             .forEach((name, fields) -> all.put(
-                                    KnownClusters.checked(String.valueOf(name)), one(String.valueOf(name), fields)));
+                                    ClusterContexts.requireValidName(String.valueOf(name)), parseContext(String.valueOf(name), fields)));
                 default -> throw unknown("", entry.getKey(), List.of("current", "contexts"));
             }
         }
-        return new KnownClusters(current, all);
+        return new ClusterContexts(current, all);
     }
 
     /** Returns whether the text has a section of a node's settings, and nothing of a contexts file. */
@@ -91,16 +91,16 @@ final class AnyYaml {
         }
     }
 
-    private static KnownCluster one(String name, Object fields) {
+    private static ClusterContext parseContext(String name, Object fields) {
         Map<String, String> known = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : mapping(name, fields).entrySet()) {
             String field = String.valueOf(entry.getKey());
-            if (!KnownCluster.FIELDS.contains(field)) {
-                throw unknown(name + ".", field, KnownCluster.FIELDS);
+            if (!ClusterContext.FIELDS.contains(field)) {
+                throw unknown(name + ".", field, ClusterContext.FIELDS);
             }
             known.put(field, scalar(name + "." + field, entry.getValue()));
         }
-        return new KnownCluster(known);
+        return new ClusterContext(known);
     }
 
     private static Map<?, ?> mapping(String where, Object value) {

@@ -1,4 +1,4 @@
-package dev.store.cli.known;
+package dev.store.cli.contextfile;
 
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param current the name of the current context; empty for none
  * @param all the contexts by name, in file order
  */
-public record KnownClusters(String current, Map<String, KnownCluster> all) {
-    static final KnownClusters NONE = new KnownClusters("", Map.of());
+public record ClusterContexts(String current, Map<String, ClusterContext> all) {
+    static final ClusterContexts NONE = new ClusterContexts("", Map.of());
 
     private static final int NAME_CHARACTERS = 64;
 
     /** Returns the current context, or null if there is none. */
-    public @Nullable KnownCluster currentOne() {
+    public @Nullable ClusterContext currentContext() {
         return current.isEmpty() ? null : all.get(current);
     }
 
     /** Returns the context with this name, or fails if it does not exist. */
-    public KnownCluster named(String name) {
-        KnownCluster known = all.get(name);
-        if (known == null) {
+    public ClusterContext named(String name) {
+        ClusterContext context = all.get(name);
+        if (context == null) {
             throw new LocalFailure(
                     "CONTEXT_NOT_FOUND",
                     "context: \"" + name + "\" (expected: "
@@ -34,33 +34,33 @@ public record KnownClusters(String current, Map<String, KnownCluster> all) {
                     "Create it with `store context add`.",
                     ExitCode.NO);
         }
-        return known;
+        return context;
     }
 
     /** Returns a copy with this context added or replaced. */
-    public KnownClusters with(String name, KnownCluster known) {
-        Map<String, KnownCluster> changed = new LinkedHashMap<>(all);
-        changed.put(checked(name), known);
-        return new KnownClusters(current, Collections.unmodifiableMap(changed));
+    public ClusterContexts with(String name, ClusterContext context) {
+        Map<String, ClusterContext> changed = new LinkedHashMap<>(all);
+        changed.put(requireValidName(name), context);
+        return new ClusterContexts(current, Collections.unmodifiableMap(changed));
     }
 
     /** Returns a copy without this context. */
-    public KnownClusters without(String name) {
+    public ClusterContexts without(String name) {
         var unused = named(name);
-        Map<String, KnownCluster> changed = new LinkedHashMap<>(all);
+        Map<String, ClusterContext> changed = new LinkedHashMap<>(all);
         changed.remove(name);
-        return new KnownClusters(current.equals(name) ? "" : current, Collections.unmodifiableMap(changed));
+        return new ClusterContexts(current.equals(name) ? "" : current, Collections.unmodifiableMap(changed));
     }
 
     /** Returns a copy with another current context. An empty name unsets it. */
-    public KnownClusters using(String name) {
+    public ClusterContexts withCurrent(String name) {
         if (!name.isEmpty()) {
             var unused = named(name);
         }
-        return new KnownClusters(name, all);
+        return new ClusterContexts(name, all);
     }
 
-    static String checked(String name) {
+    static String requireValidName(String name) {
         boolean valid = !name.isEmpty() && name.length() <= NAME_CHARACTERS;
         for (int i = 0; valid && i < name.length(); i++) {
             char c = name.charAt(i);

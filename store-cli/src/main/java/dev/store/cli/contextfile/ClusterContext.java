@@ -1,11 +1,11 @@
-package dev.store.cli.known;
+package dev.store.cli.contextfile;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The immutable settings of one context: a saved connection profile for a cluster. */
-public final class KnownCluster {
+public final class ClusterContext {
     /** The members, as {@code HOST:PORT,…}. */
     public static final String ENDPOINTS = "endpoints";
     /** The file of trusted CAs, or {@code system}. */
@@ -25,13 +25,13 @@ public final class KnownCluster {
 
     private final Map<String, String> fields;
 
-    KnownCluster(Map<String, String> fields) {
+    ClusterContext(Map<String, String> fields) {
         this.fields = fields;
     }
 
     /** Returns a context without settings. */
-    public static KnownCluster unknown() {
-        return new KnownCluster(Map.of());
+    public static ClusterContext empty() {
+        return new ClusterContext(Map.of());
     }
 
     /** Returns the value of a field, or an empty string if it is not set. */
@@ -40,7 +40,7 @@ public final class KnownCluster {
     }
 
     /** Returns a copy with the field changed. An empty value removes the field. */
-    public KnownCluster with(String field, String value) {
+    public ClusterContext with(String field, String value) {
         Map<String, String> changed = new LinkedHashMap<>();
         for (String each : FIELDS) {
             String kept = each.equals(field) ? value : get(each);
@@ -48,6 +48,6 @@ public final class KnownCluster {
                 changed.put(each, kept);
             }
         }
-        return new KnownCluster(changed);
+        return new ClusterContext(changed);
     }
 }
