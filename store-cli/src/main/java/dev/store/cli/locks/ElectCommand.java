@@ -62,7 +62,7 @@ public final class ElectCommand extends HoldingCommand {
             if (value != null) {
                 throw new IllegalArgumentException("VALUE: \"" + value + "\" (expected: none with --observe)");
             }
-            return follow(client);
+            return observeLeader(client);
         }
         if (value == null) {
             throw new IllegalArgumentException("VALUE: missing (expected: the value that observers see, or --observe)");
@@ -70,7 +70,7 @@ public final class ElectCommand extends HoldingCommand {
         return hold(client, LockSpec.exclusive(name), Bytes.of(value), command);
     }
 
-    private int follow(StoreClient client) {
+    private int observeLeader(StoreClient client) {
         try (Observation observation = client.locks().observe(name, this::print)) {
             observation.ended().join();
             return ExitCode.OK;

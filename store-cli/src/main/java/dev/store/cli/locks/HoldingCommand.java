@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /** Base class of the commands that hold a lock while a child command runs, or until Ctrl-C. */
 public abstract class HoldingCommand extends StreamCommand {
     /** The timeout for releasing the lock, which must not delay shutdown for long. */
-    private static final long GIVE_BACK_MILLIS = 2_000;
+    private static final long RELEASE_TIMEOUT_MILLIS = 2_000;
 
     @Option(
             names = "--wait",
@@ -61,28 +61,28 @@ public abstract class HoldingCommand extends StreamCommand {
     }
 
     /** Acquires the lock and runs the command under it. Without a command, holds the lock until Ctrl-C. */
-    final int hold(StoreClient client, LockSpec asked, @Nullable Bytes value, List<String> command) throws IOException {
+    final int hold(StoreClient client, LockSpec requested, @Nullable Bytes value, List<String> command) throws IOException {
         long graceMillis = Durations.parseMillis("--grace", grace);
-        CompletableFuture<HeldLock> asking = client.locks().lock(refined(asked, value));
-        Thread giveUp = new Thread(() -> asking.cancel(false), "give-up");
-        Runtime.getRuntime().addShutdownHook(giveUp);
+        CompletableFuture<HeldLock> acquisition = client.locks().lock(withOptions(requested, value));
+        Thread cancelHook = new Thread(() -> acquisition.cancel(false), "give-up");
+        Runtime.getRuntime().addShutdownHook(cancelHook);
         HeldLock lock;
         try {
-            lock = asking.join();
+            lock = acquisition.join();
         } catch (CompletionException e) {
             throw GrpcErrors.fromGrpc(e);
         } finally {
-            remove(giveUp);
+            removeShutdownHook(cancelHook);
         }
         if (command.isEmpty()) {
             print(lock);
-            return holdUntilTold(lock);
+            return holdUntilShutdown(lock);
         }
-        return new GuardedProcess(context, lock, graceMillis).run(command);
+        return new ProcessUnderLock(context, lock, graceMillis).run(command);
     }
 
-    private LockSpec refined(LockSpec asked, @Nullable Bytes value) {
-        LockSpec spec = asked.ttl(Duration.ofMillis(Durations.parseMillis("--ttl", ttl)));
+    private LockSpec withOptions(LockSpec requested, @Nullable Bytes value) {
+        LockSpec spec = requested.ttl(Duration.ofMillis(Durations.parseMillis("--ttl", ttl)));
         if (wait != null) {
             spec = spec.atMost(Duration.ofMillis(Durations.parseMillis("--wait", wait)));
         }
@@ -108,15 +108,15 @@ public abstract class HoldingCommand extends StreamCommand {
         context.out().flush();
     }
 
-    private static int holdUntilTold(HeldLock lock) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> giveBack(lock), "give-back"));
+    private static int holdUntilShutdown(HeldLock lock) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> release(lock), "give-back"));
         throw lock.lost().join();
     }
 
-    static void giveBack(HeldLock lock) {
+    static void release(HeldLock lock) {
         try {
             lock.unlock()
-                    .orTimeout(GIVE_BACK_MILLIS, java.util.concurrent.TimeUnit.MILLISECONDS)
+                    .orTimeout(RELEASE_TIMEOUT_MILLIS, java.util.concurrent.TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
             // The lock is released when its lease expires.
@@ -124,7 +124,7 @@ public abstract class HoldingCommand extends StreamCommand {
         }
     }
 
-    public static void remove(Thread hook) {
+    public static void removeShutdownHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {

@@ -221,7 +221,7 @@ final class ServiceRegister extends StreamCommand {
             Thread.currentThread().interrupt();
             exitCode = ExitCode.FAILED;
         }
-        HoldingCommand.remove(farewell);
+        HoldingCommand.removeShutdownHook(farewell);
         deregister(registered);
         return exitCode;
     }

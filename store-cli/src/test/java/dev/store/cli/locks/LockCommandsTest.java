@@ -51,7 +51,7 @@ class LockCommandsTest {
             .build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void listShowsEachLockInATableAndAsJson() throws IOException {
@@ -77,7 +77,7 @@ class LockCommandsTest {
     }
 
     @Test
-    void showTellsWhoHoldsAndWhoWaits() throws IOException {
+    void showListsHoldersAndWaiters() throws IOException {
         try (ScriptedMember member =
                 ScriptedMember.start(unary(LocksGrpc.getDescribeLockMethod(), q -> DescribeLockResponse.newBuilder()
                         .setHeader(HEADER)
@@ -104,7 +104,7 @@ class LockCommandsTest {
     }
 
     @Test
-    void lockThatNobodyHoldsIsANo() throws IOException {
+    void showOfAFreeLockExitsWithOne() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(LocksGrpc.getDescribeLockMethod(), q -> DescribeLockResponse.getDefaultInstance()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("lock", "show", "l");
@@ -115,7 +115,7 @@ class LockCommandsTest {
     }
 
     @Test
-    void putDemandsLocksAndPrintsTheKeyThatASequentialOneGot() throws IOException {
+    void putSendsRequiredLocksAndPrintsTheSequentialKey() throws IOException {
         AtomicReference<PutRequest> seen = new AtomicReference<>();
         try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getPutMethod(), q -> {
             seen.set(q);
@@ -139,11 +139,11 @@ class LockCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs", "jobs:", ":4", "jobs:x", "jobs:-1"})
-    void demandThatIsNoNameAndTokenIsAUsageError(String demand) {
-        CommandRun run = CommandRun.against("127.0.0.1:1").run("put", "k", "v", "--require-lock", demand);
+    void malformedRequireLockIsAUsageError(String option) {
+        CommandRun run = CommandRun.against("127.0.0.1:1").run("put", "k", "v", "--require-lock", option);
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("--require-lock: \"" + demand + "\" (expected: NAME:TOKEN");
+        assertThat(run.err()).contains("--require-lock: \"" + option + "\" (expected: NAME:TOKEN");
     }
 
     @Test
@@ -155,7 +155,7 @@ class LockCommandsTest {
     }
 
     @Test
-    void electionWantsAValueOrAnObserver() {
+    void electRequiresEitherAValueOrObserve() {
         CommandRun none = CommandRun.against("127.0.0.1:1").run("elect", "e");
         CommandRun both = CommandRun.against("127.0.0.1:1").run("elect", "e", "v", "--observe");
 
@@ -167,10 +167,10 @@ class LockCommandsTest {
 
     @Test
     void commandSeesTheTokenAndItsExitCodeIsPassedOn() throws IOException {
-        GivenLock lock = new GivenLock();
-        Path out = folder.resolve("out");
+        FakeLock lock = new FakeLock();
+        Path out = directory.resolve("out");
 
-        int exitCode = new GuardedProcess(new CommandRun().context(), lock, 1_000)
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 1_000)
                 .run(List.of("sh", "-c", "echo $STORE_LOCK_NAME $STORE_LOCK_TOKEN > " + out + "; exit 7"));
 
         assertThat(exitCode).isEqualTo(7);
@@ -179,13 +179,13 @@ class LockCommandsTest {
     }
 
     @Test
-    void commandIsEndedWhenTheLockIsLost() throws IOException {
-        GivenLock lock = new GivenLock();
+    void commandIsTerminatedWhenTheLockIsLost() throws IOException {
+        FakeLock lock = new FakeLock();
         CommandRun run = new CommandRun();
-        Path started = folder.resolve("started");
+        Path started = directory.resolve("started");
         loseWhen(lock, started);
 
-        int exitCode = new GuardedProcess(run.context(), lock, 60_000)
+        int exitCode = new ProcessUnderLock(run.context(), lock, 60_000)
                 .run(List.of("sh", "-c", "touch " + started + "; sleep 300"));
 
         assertThat(exitCode).isEqualTo(ExitCode.CONFLICT);
@@ -194,13 +194,13 @@ class LockCommandsTest {
     }
 
     @Test
-    void whatTheCommandStartsWhileItIsEndedEndsToo() throws IOException {
-        GivenLock lock = new GivenLock();
-        Path started = folder.resolve("started");
+    void childrenForkedDuringTerminationAreTerminatedToo() throws IOException {
+        FakeLock lock = new FakeLock();
+        Path started = directory.resolve("started");
         loseWhen(lock, started);
         String length = "300." + System.nanoTime();
 
-        int exitCode = new GuardedProcess(new CommandRun().context(), lock, 60_000)
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 60_000)
                 .run(List.of(
                         "sh",
                         "-c",
@@ -215,18 +215,18 @@ class LockCommandsTest {
     }
 
     @Test
-    void commandThatDoesNotListenIsKilledAfterTheGraceTime() throws IOException {
-        GivenLock lock = new GivenLock();
-        Path started = folder.resolve("started");
+    void commandThatIgnoresSigtermIsKilledAfterTheGracePeriod() throws IOException {
+        FakeLock lock = new FakeLock();
+        Path started = directory.resolve("started");
         loseWhen(lock, started);
 
-        int exitCode = new GuardedProcess(new CommandRun().context(), lock, 100)
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 100)
                 .run(List.of("sh", "-c", "trap '' TERM; touch " + started + "; while true; do sleep 1; done"));
 
         assertThat(exitCode).isEqualTo(ExitCode.CONFLICT);
     }
 
-    private static void loseWhen(GivenLock lock, Path file) {
+    private static void loseWhen(FakeLock lock, Path file) {
         Thread thread = new Thread(() -> {
             while (!Files.exists(file)) {
                 java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
@@ -238,17 +238,17 @@ class LockCommandsTest {
     }
 
     @Test
-    void commandThatDoesNotExistGivesTheLockBack() {
-        GivenLock lock = new GivenLock();
+    void lockIsReleasedIfTheCommandDoesNotExist() {
+        FakeLock lock = new FakeLock();
 
         org.assertj.core.api.Assertions.assertThatThrownBy(() ->
-                        new GuardedProcess(new CommandRun().context(), lock, 100).run(List.of("/no/such/command")))
+                        new ProcessUnderLock(new CommandRun().context(), lock, 100).run(List.of("/no/such/command")))
                 .isInstanceOf(IOException.class);
         assertThat(lock.unlocked).isDone();
     }
 
     /** A fake lock that needs no cluster. */
-    private static final class GivenLock implements HeldLock {
+    private static final class FakeLock implements HeldLock {
         final CompletableFuture<StoreException> lost = new CompletableFuture<>();
         final CompletableFuture<Void> unlocked = new CompletableFuture<>();
 

@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a child process under a lock, and terminates the process if the lock is lost. */
-final class GuardedProcess {
+final class ProcessUnderLock {
     private final Context context;
     private final HeldLock lock;
     private final long graceMillis;
 
-    GuardedProcess(Context context, HeldLock lock, long graceMillis) {
+    ProcessUnderLock(Context context, HeldLock lock, long graceMillis) {
         this.context = context;
         this.lock = lock;
         this.graceMillis = graceMillis;
@@ -34,14 +34,14 @@ final class GuardedProcess {
         try {
             process = builder.start();
         } catch (IOException e) {
-            HoldingCommand.giveBack(lock);
+            HoldingCommand.release(lock);
             throw e;
         }
         // On SIGINT or SIGTERM, terminate the child before releasing the lock.
         Thread hook = new Thread(
                 () -> {
                     ProcessTree.end(process, graceMillis);
-                    HoldingCommand.giveBack(lock);
+                    HoldingCommand.release(lock);
                 },
                 "end-process");
         Runtime.getRuntime().addShutdownHook(hook);
@@ -51,13 +51,13 @@ final class GuardedProcess {
             ProcessTree.end(process, graceMillis);
         });
         int exitCode = await(process);
-        HoldingCommand.remove(hook);
+        HoldingCommand.removeShutdownHook(hook);
         StoreException lost = loss.get();
         if (lost != null) {
             context.err().println("store: the command was terminated: " + lost.getMessage());
             return ExitCode.CONFLICT;
         }
-        HoldingCommand.giveBack(lock);
+        HoldingCommand.release(lock);
         return exitCode;
     }
 
