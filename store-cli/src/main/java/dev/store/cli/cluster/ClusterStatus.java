@@ -4,7 +4,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.members.Roles;
+import dev.store.cli.members.RaftRoles;
 import dev.store.cli.print.Columns;
 import java.io.IOException;
 import java.util.List;
@@ -77,6 +77,6 @@ final class ClusterStatus extends LocalCommand {
         if (state.status() == null) {
             return state.pid() == 0 ? "stopped" : state.serving() ? "unknown" : "silent";
         }
-        return Roles.name(statusOrDefault(state).getRole());
+        return RaftRoles.name(statusOrDefault(state).getRole());
     }
 }

@@ -9,7 +9,7 @@ import dev.store.cli.command.Context;
  * longer.
  */
 abstract class MemberChange extends CallCommand {
-    private static final long USUAL_TIMEOUT_MILLIS = 30_000;
+    private static final long DEFAULT_TIMEOUT_MILLIS = 30_000;
 
     MemberChange(Context context) {
         super(context);
@@ -17,6 +17,6 @@ abstract class MemberChange extends CallCommand {
 
     @Override
     protected BlockingClient calls() {
-        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(USUAL_TIMEOUT_MILLIS));
+        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
     }
 }

@@ -13,7 +13,7 @@ final class MemberTable {
     private static final Columns<Member> COLUMNS = new Columns<Member>()
             .field((json, member) -> json.id("id", member.getId()))
             .text("NAME", "name", Member::getName)
-            .text("ROLE", "role", member -> Roles.name(member.getRole()))
+            .text("ROLE", "role", member -> RaftRoles.name(member.getRole()))
             .field((json, member) -> json.field("reachable", member.getReachable()))
             .text("CLIENT", "client_endpoint", Member::getClientEndpoint)
             .text("RAFT", "raft_endpoint", Member::getRaftEndpoint)

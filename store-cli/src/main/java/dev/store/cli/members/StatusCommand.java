@@ -42,45 +42,45 @@ public final class StatusCommand extends CallCommand {
     private static final Columns<Report> COLUMNS = new Columns<Report>()
             .text("ENDPOINT", "endpoint", report -> report.endpoint.toString())
             .field(StatusCommand::write)
-            .cell("NAME", report -> report.said().getName())
-            .onlyIf(Report::answered)
-            .cell("ROLE", report -> Roles.name(report.said().getRole()))
-            .onlyIf(Report::answered)
+            .cell("NAME", report -> report.statusOrDefault().getName())
+            .onlyIf(Report::responded)
+            .cell("ROLE", report -> RaftRoles.name(report.statusOrDefault().getRole()))
+            .onlyIf(Report::responded)
             .cell(
                     "LEADER",
-                    report -> report.said().getLeader().isEmpty()
+                    report -> report.statusOrDefault().getLeader().isEmpty()
                             ? "none"
-                            : report.said().getLeader())
-            .onlyIf(Report::answered)
-            .cell("REVISION", report -> Long.toString(report.said().getHeader().getRevision()))
-            .onlyIf(Report::answered)
+                            : report.statusOrDefault().getLeader())
+            .onlyIf(Report::responded)
+            .cell("REVISION", report -> Long.toString(report.statusOrDefault().getHeader().getRevision()))
+            .onlyIf(Report::responded)
             .rightAligned()
-            .cell("APPLIED", report -> applied(report.said().getLog()))
-            .onlyIf(Report::answered)
+            .cell("APPLIED", report -> applied(report.statusOrDefault().getLog()))
+            .onlyIf(Report::responded)
             .rightAligned()
-            .cell("SIZE", report -> Text.bytes(report.said().getStorage().getDbSizeBytes()))
-            .onlyIf(Report::answered)
+            .cell("SIZE", report -> Text.bytes(report.statusOrDefault().getStorage().getDbSizeBytes()))
+            .onlyIf(Report::responded)
             .rightAligned()
-            .cell("FREE", report -> free(report.said().getStorage().getFreeBytes()))
+            .cell("FREE", report -> free(report.statusOrDefault().getStorage().getFreeBytes()))
             .rightAligned()
-            .cell("UP", report -> Text.duration(report.said().getUptimeSeconds() * 1000))
-            .onlyIf(Report::answered)
+            .cell("UP", report -> Text.duration(report.statusOrDefault().getUptimeSeconds() * 1000))
+            .onlyIf(Report::responded)
             .rightAligned()
-            .cell("VERSION", report -> report.said().getVersion())
-            .onlyIf(Report::answered)
+            .cell("VERSION", report -> report.statusOrDefault().getVersion())
+            .onlyIf(Report::responded)
             .cell(
                     "COMMIT",
-                    report -> report.said().getCommit().isEmpty()
+                    report -> report.statusOrDefault().getCommit().isEmpty()
                             ? "-"
-                            : report.said().getCommit())
-            .onlyIf(Report::answered)
+                            : report.statusOrDefault().getCommit())
+            .onlyIf(Report::responded)
             .cell(
                     "NOTE",
                     report ->
-                            report.answered() ? String.join("; ", report.said().getProblemsList()) : why(report))
+                            report.responded() ? String.join("; ", report.statusOrDefault().getProblemsList()) : errorText(report))
             .flexible();
 
-    private static final long USUAL_MILLIS_OF_EACH = 2_000;
+    private static final long DEFAULT_MILLIS_PER_MEMBER = 2_000;
 
     @Option(
             names = "--cluster",
@@ -97,11 +97,11 @@ public final class StatusCommand extends CallCommand {
             Endpoint endpoint,
             @Nullable StatusResponse status,
             @Nullable StoreException error) {
-        boolean answered() {
+        boolean responded() {
             return status != null;
         }
 
-        StatusResponse said() {
+        StatusResponse statusOrDefault() {
             return status == null ? StatusResponse.getDefaultInstance() : status;
         }
     }
@@ -111,16 +111,16 @@ public final class StatusCommand extends CallCommand {
         List<Report> reports = new ArrayList<>();
         List<Endpoint> endpoints = endpoints(calls);
         for (Endpoint endpoint : endpoints) {
-            reports.add(ask(endpoint, cluster.timeoutMillisPerMember(endpoints.size(), USUAL_MILLIS_OF_EACH)));
+            reports.add(query(endpoint, cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER)));
         }
-        boolean led = false;
+        boolean hasLeader = false;
         for (Report report : reports) {
-            led |= report.status != null && !report.status.getLeader().isEmpty();
+            hasLeader |= report.status != null && !report.status.getLeader().isEmpty();
         }
         Listing<Report> members = listing("members", COLUMNS);
         members.add(reports);
         members.print("no members");
-        return led ? ExitCode.OK : ExitCode.UNAVAILABLE;
+        return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
     private List<Endpoint> endpoints(BlockingClient calls) {
@@ -135,7 +135,7 @@ public final class StatusCommand extends CallCommand {
         return endpoints;
     }
 
-    private Report ask(Endpoint endpoint, long timeoutMillis) {
+    private Report query(Endpoint endpoint, long timeoutMillis) {
         try (BlockingClient one = calls(List.of(endpoint), timeoutMillis)) {
             return new Report(endpoint, one.unary(Methods.status(), StatusRequest.getDefaultInstance()), null);
         } catch (StoreException e) {
@@ -149,7 +149,7 @@ public final class StatusCommand extends CallCommand {
     }
 
     /** Returns the error message without the endpoint, which has a separate column. */
-    private static String why(Report report) {
+    private static String errorText(Report report) {
         String message = report.error == null ? "" : String.valueOf(report.error.getMessage());
         String endpoint = report.endpoint + ": ";
         int at = message.lastIndexOf(endpoint);
@@ -161,17 +161,17 @@ public final class StatusCommand extends CallCommand {
     }
 
     private static void write(Json json, Report report) {
-        json.field("reachable", report.answered());
-        if (report.answered()) {
-            fields(json, report.said());
+        json.field("reachable", report.responded());
+        if (report.responded()) {
+            fields(json, report.statusOrDefault());
         } else {
-            json.field("error", why(report));
+            json.field("error", errorText(report));
         }
     }
 
     private static void fields(Json document, StatusResponse status) {
         document.field("name", status.getName())
-                .field("role", Roles.name(status.getRole()))
+                .field("role", RaftRoles.name(status.getRole()))
                 .field("leader", status.getLeader())
                 .field("revision", status.getHeader().getRevision())
                 .field("raft_term", status.getHeader().getRaftTerm())

@@ -3,8 +3,8 @@ package dev.store.cli.members;
 import dev.store.api.v1.MemberRole;
 
 /** Formats the Raft roles of members. */
-public final class Roles {
-    private Roles() {}
+public final class RaftRoles {
+    private RaftRoles() {}
 
     public static String name(MemberRole role) {
         return switch (role) {
