@@ -61,9 +61,9 @@ final class NamespaceList extends CallCommand {
     }
 
     private static String cell(NamespaceUse use, ToLongFunction<Quota> of, LongFunction<String> text) {
-        long most = of.applyAsLong(use.getQuota());
+        long limit = of.applyAsLong(use.getQuota());
         String used = text.apply(of.applyAsLong(use.getUsed()));
-        return most == 0 ? used : used + " of " + text.apply(most);
+        return limit == 0 ? used : used + " of " + text.apply(limit);
     }
 
     static void write(Json json, Quota quota) {

@@ -39,13 +39,13 @@ final class NamespaceQuota extends CallCommand {
             index = "0",
             paramLabel = "NAMESPACE",
             description = "Namespace name. The namespace may still be empty.")
-    String limited = "";
+    String targetNamespace = "";
 
     @Option(
             names = "--keys",
             paramLabel = "N|none",
             order = 1,
-            converter = Amount.class,
+            converter = QuotaLimitConverter.class,
             description = "Maximum number of keys, including internal ones. Each instance, configuration version and"
                     + " lock request uses several.")
     @Nullable
@@ -55,7 +55,7 @@ final class NamespaceQuota extends CallCommand {
             names = "--bytes",
             paramLabel = "SIZE|none",
             order = 2,
-            converter = Amount.class,
+            converter = QuotaLimitConverter.class,
             description = "Maximum total size of keys and values.")
     @Nullable
     Long bytes;
@@ -64,7 +64,7 @@ final class NamespaceQuota extends CallCommand {
             names = "--leases",
             paramLabel = "N|none",
             order = 3,
-            converter = Amount.class,
+            converter = QuotaLimitConverter.class,
             description = "Maximum number of leases. Each instance and each lock uses one.")
     @Nullable
     Long leases;
@@ -73,7 +73,7 @@ final class NamespaceQuota extends CallCommand {
             names = "--watches",
             paramLabel = "N|none",
             order = 4,
-            converter = Amount.class,
+            converter = QuotaLimitConverter.class,
             description = "Maximum number of watches and subscriptions, per member.")
     @Nullable
     Long watches;
@@ -82,7 +82,7 @@ final class NamespaceQuota extends CallCommand {
             names = "--changes",
             paramLabel = "N|none",
             order = 5,
-            converter = Amount.class,
+            converter = QuotaLimitConverter.class,
             description = "Maximum writes per second, per member.")
     @Nullable
     Long changes;
@@ -93,7 +93,7 @@ final class NamespaceQuota extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        Quota before = present(calls);
+        Quota before = currentQuota(calls);
         Quota.Builder quota = before.toBuilder();
         change(keys, quota::setKeys);
         change(bytes, quota::setBytes);
@@ -108,7 +108,7 @@ final class NamespaceQuota extends CallCommand {
         SetQuotaResponse response = calls.unary(
                 QuotaMethods.set(),
                 SetQuotaRequest.newBuilder()
-                        .setNamespace(limited)
+                        .setNamespace(targetNamespace)
                         .setOperation(OperationIds.next())
                         .setQuota(after)
                         .build());
@@ -120,14 +120,14 @@ final class NamespaceQuota extends CallCommand {
         return ExitCode.OK;
     }
 
-    private Quota present(BlockingClient calls) throws IOException {
+    private Quota currentQuota(BlockingClient calls) throws IOException {
         return calls
                 .unary(
                         QuotaMethods.list(),
-                        ListQuotasRequest.newBuilder().setNamespace(limited).build())
+                        ListQuotasRequest.newBuilder().setNamespace(targetNamespace).build())
                 .getNamespacesList()
                 .stream()
-                .filter(use -> use.getNamespace().equals(limited))
+                .filter(use -> use.getNamespace().equals(targetNamespace))
                 .map(NamespaceUse::getQuota)
                 .findFirst()
                 .orElse(Quota.getDefaultInstance());
@@ -141,7 +141,7 @@ final class NamespaceQuota extends CallCommand {
 
     private void show(Quota quota) throws IOException {
         if (json()) {
-            Json json = new Json().object().field("namespace", limited);
+            Json json = new Json().object().field("namespace", targetNamespace);
             NamespaceList.write(json.object("quota"), quota);
             context.println(json.endObject().take());
             return;

@@ -24,7 +24,7 @@ class NamespaceCommandsTest {
     private ScriptedMember member;
 
     @BeforeEach
-    void answer() throws IOException {
+    void startMember() throws IOException {
         ListQuotasResponse namespaces = ListQuotasResponse.newBuilder()
                 .addNamespaces(NamespaceUse.newBuilder()
                         .setNamespace("default")
@@ -50,7 +50,7 @@ class NamespaceCommandsTest {
     }
 
     @Test
-    void theListSaysOfHowMuchEachUsesWhat() {
+    void listShowsUsageAndQuotas() {
         CommandRun run = run("namespace", "list");
 
         assertThat(run.out().lines().map(line -> line.strip().replaceAll(" {2,}", " | ")))
@@ -61,7 +61,7 @@ class NamespaceCommandsTest {
     }
 
     @Test
-    void optionsChangeWhatTheyNameAndLeaveTheRest() {
+    void optionsChangeOnlyTheirOwnLimits() {
         CommandRun run = run("namespace", "quota", "shop", "--bytes", "1KiB", "--keys", "none");
 
         assertThat(run.out()).isEqualTo("revision 9\n");
@@ -77,7 +77,7 @@ class NamespaceCommandsTest {
     }
 
     @Test
-    void whatIsNoNumberIsRefusedWithAnExample() {
+    void anInvalidNumberIsRejectedWithAnExample() {
         assertThat(run("namespace", "quota", "shop", "--keys", "many").err()).contains("\"many\"", "such as 10000");
     }
 

@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a quota limit, such as {@code 10000} or {@code 64MiB}. The word {@code none} yields 0. */
-final class Amount implements ITypeConverter<Long> {
+final class QuotaLimitConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String typed) {
         Long amount = typed.strip().equalsIgnoreCase("none") ? Long.valueOf(0) : SizeText.parse(typed);
