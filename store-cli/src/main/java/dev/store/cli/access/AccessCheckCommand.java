@@ -76,7 +76,7 @@ final class AccessCheckCommand extends CallCommand {
                 context.println("yes, by role " + each.getRole() + ": " + Grants.text(each.getGrant()));
             }
         } else {
-            context.println("no: " + Text.harmless(response.getReason()));
+            context.println("no: " + Text.escapeControls(response.getReason()));
         }
         return response.getAllowed() ? ExitCode.OK : ExitCode.NO;
     }

@@ -34,7 +34,7 @@ public final class WhoAmI extends CallCommand {
                     .take());
             return ExitCode.OK;
         }
-        context.println(Text.harmless(me.getPrincipal()));
+        context.println(Text.escapeControls(me.getPrincipal()));
         context.println("roles     " + (me.getRolesCount() == 0 ? "none" : String.join(", ", me.getRolesList())));
         for (Grant grant : me.getGrantsList()) {
             context.println("may       " + Grants.text(grant));

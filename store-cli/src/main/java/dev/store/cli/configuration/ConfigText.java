@@ -101,7 +101,7 @@ public final class ConfigText {
 
     /** Escapes control characters if standard output is a terminal. */
     public static String escapeForTerminal(Context context, String text) {
-        return context.terminal().out() ? Text.harmless(text) : text;
+        return context.terminal().out() ? Text.escapeControls(text) : text;
     }
 
     /** Prints a unified diff, in colour on a terminal. */

@@ -54,7 +54,7 @@ final class ContextShow extends OfflineCommand {
         context.println("name         " + shown);
         for (String field : SHOWN) {
             if (!cluster.get(field).isEmpty()) {
-                context.println(field + " ".repeat(13 - field.length()) + Text.harmless(cluster.get(field)));
+                context.println(field + " ".repeat(13 - field.length()) + Text.escapeControls(cluster.get(field)));
             }
         }
         context.println("token        " + (token ? "saved" : "none"));

@@ -18,7 +18,7 @@ public final class Columns<R> {
     private final List<String> headings = new ArrayList<>();
     private final List<Function<? super R, String>> cells = new ArrayList<>();
     private final List<BiConsumer<Json, ? super R>> fields = new ArrayList<>();
-    private final List<Integer> atRight = new ArrayList<>();
+    private final List<Integer> rightAlignedColumns = new ArrayList<>();
     private int flexible;
 
     /** Adds a string column and field. */
@@ -39,9 +39,9 @@ public final class Columns<R> {
 
     /** Adds a number that has a custom format in the table, such as a size in bytes. */
     public Columns<R> number(
-            String heading, String field, ToLongFunction<? super R> value, LongFunction<String> inWords) {
+            String heading, String field, ToLongFunction<? super R> value, LongFunction<String> formatter) {
         return field((json, row) -> json.field(field, value.applyAsLong(row)))
-                .cell(heading, row -> inWords.apply(value.applyAsLong(row)))
+                .cell(heading, row -> formatter.apply(value.applyAsLong(row)))
                 .rightAligned();
     }
 
@@ -66,7 +66,7 @@ public final class Columns<R> {
 
     /** Right-aligns the last added column. */
     public Columns<R> rightAligned() {
-        atRight.add(headings.size() - 1);
+        rightAlignedColumns.add(headings.size() - 1);
         return this;
     }
 
@@ -86,20 +86,20 @@ public final class Columns<R> {
     /** Creates an empty table with these columns. */
     public Table table() {
         Table table = new Table(flexible, headings.toArray(new String[0]));
-        atRight.forEach(table::alignRight);
+        rightAlignedColumns.forEach(table::alignRight);
         return table;
     }
 
     /**
      * Returns the cells of a row. Newlines become spaces, because they would break the table.
      *
-     * @param onScreen whether the output is a terminal, for which control characters are escaped
+     * @param onTerminal whether the output is a terminal, for which control characters are escaped
      */
-    public String[] cells(R row, boolean onScreen) {
+    public String[] cells(R row, boolean onTerminal) {
         String[] texts = new String[cells.size()];
         for (int i = 0; i < texts.length; i++) {
             String text = cells.get(i).apply(row).replace('\n', ' ');
-            texts[i] = onScreen ? Text.harmless(text) : text;
+            texts[i] = onTerminal ? Text.escapeControls(text) : text;
         }
         return texts;
     }

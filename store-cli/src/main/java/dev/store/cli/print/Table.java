@@ -6,7 +6,7 @@ import java.util.List;
 /** A text table whose columns fit their content. One column is truncated if the terminal is too narrow. */
 public final class Table {
     private static final int GAP = 3;
-    private static final int SHRUNK_MIN = 8;
+    private static final int MIN_TRUNCATED_WIDTH = 8;
 
     private final String[] headings;
     private final int flexible;
@@ -69,7 +69,7 @@ public final class Table {
             }
             if (total > columns) {
                 widths[flexible] =
-                        Math.max(Math.min(SHRUNK_MIN, widths[flexible]), widths[flexible] - (total - columns));
+                        Math.max(Math.min(MIN_TRUNCATED_WIDTH, widths[flexible]), widths[flexible] - (total - columns));
             }
         }
         StringBuilder text = new StringBuilder();
@@ -100,10 +100,10 @@ public final class Table {
         if (width(cell) <= width) {
             return cell;
         }
-        return Glyphs.cut(cell, width - 1) + "…";
+        return DisplayWidth.truncate(cell, width - 1) + "…";
     }
 
     private static int width(String cell) {
-        return Glyphs.width(cell);
+        return DisplayWidth.width(cell);
     }
 }

@@ -43,7 +43,7 @@ public final class Text {
                 // Terminals interpret the C1 controls (0x80 to 0x9f) like escape sequences.
                 if (c < ' ' || (c >= 0x7f && c < 0xa0)) {
                     hex(text, c);
-                } else if (Glyphs.deceives(c)) {
+                } else if (DisplayWidth.isInvisibleControl(c)) {
                     text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
                 } else {
                     text.append(c);
@@ -57,12 +57,12 @@ public final class Text {
     }
 
     /** Escapes all control characters except newlines and tabs, so that the text is safe to print on a terminal. */
-    public static String harmless(String lines) {
+    public static String escapeControls(String lines) {
         StringBuilder safe = new StringBuilder(lines.length());
         for (int i = 0; i < lines.length(); i++) {
             char c = lines.charAt(i);
-            boolean steers = Character.isISOControl(c) && c != '\n' && c != '\t';
-            safe.append(steers ? "\\x" + Integer.toHexString(c) : String.valueOf(c));
+            boolean isControl = Character.isISOControl(c) && c != '\n' && c != '\t';
+            safe.append(isControl ? "\\x" + Integer.toHexString(c) : String.valueOf(c));
         }
         return safe.toString();
     }

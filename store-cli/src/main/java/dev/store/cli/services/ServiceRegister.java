@@ -305,7 +305,7 @@ final class ServiceRegister extends StreamCommand {
         } else {
             context.println("registered " + service + " " + node + " " + id);
             replaced.ifPresent(before -> context.err()
-                    .println("store: this replaces the instance at " + Text.harmless(before)
+                    .println("store: this replaces the instance at " + Text.escapeControls(before)
                             + "; if that is a different instance, give each its own --node or --id"));
         }
         context.out().flush();

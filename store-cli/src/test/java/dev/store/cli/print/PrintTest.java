@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the formatting of JSON, text and tables, and the detection of the terminal. */
 class PrintTest {
-    private static final ByteString NO_TEXT = ByteString.copyFrom(new byte[] {(byte) 0xff, 'a', 0});
+    private static final ByteString INVALID_UTF8 = ByteString.copyFrom(new byte[] {(byte) 0xff, 'a', 0});
 
     @Test
     void jsonNestsAndEscapes() {
@@ -34,10 +34,10 @@ class PrintTest {
     }
 
     @Test
-    void bytesThatAreNoTextAreGivenInBase64() {
+    void invalidUtf8IsWrittenInBase64() {
         assertThat(new Json()
                         .object()
-                        .bytes("key", NO_TEXT)
+                        .bytes("key", INVALID_UTF8)
                         .bytes("value", ByteString.copyFromUtf8("ä"))
                         .endObject()
                         .take())
@@ -45,10 +45,10 @@ class PrintTest {
     }
 
     @Test
-    void aLineOfTheScreenHasNoControlCharacters() {
+    void controlCharactersAreEscaped() {
         assertThat(Text.line(ByteString.copyFromUtf8("a\tb\n\u001b[2Jé\u009b\\")))
                 .isEqualTo("a\\tb\\n\\x1b[2Jé\\x9b\\\\");
-        assertThat(Text.line(NO_TEXT)).isEqualTo("\\xffa\\x00");
+        assertThat(Text.line(INVALID_UTF8)).isEqualTo("\\xffa\\x00");
     }
 
     @Test
@@ -65,7 +65,7 @@ class PrintTest {
     }
 
     @Test
-    void aTableIsAsWideAsItMust() {
+    void columnsFitTheirContent() {
         Table table = new Table(1, "KEY", "VALUE").row("a", "1").row("long key", "2");
 
         assertThat(table.render(0, true)).isEqualTo("""
@@ -88,7 +88,7 @@ class PrintTest {
     }
 
     @Test
-    void marksThatNobodySeesAreShown() {
+    void invisibleCharactersAreEscaped() {
         assertThat(Text.line(ByteString.copyFromUtf8("a\u202Eb\u200Bc"))).isEqualTo("a\\u202eb\\u200bc");
     }
 
@@ -103,7 +103,7 @@ class PrintTest {
     }
 
     @Test
-    void coloursAreForTerminalsThatWantThem() {
+    void coloursAndWidthComeFromTheEnvironment() {
         assertThat(Terminal.of(Map.of("STORE_TTY", "out,err")).colours()).isTrue();
         assertThat(Terminal.of(Map.of("STORE_TTY", "out", "NO_COLOR", "1")).colours())
                 .isFalse();

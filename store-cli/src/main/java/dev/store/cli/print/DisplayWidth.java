@@ -1,7 +1,7 @@
 package dev.store.cli.print;
 
 /** Computes the display width of characters on a terminal: zero, one or two columns. */
-final class Glyphs {
+final class DisplayWidth {
     /** The first and last code point of each block of wide characters: Unicode's EastAsianWidth W and F, and emoji. */
     private static final int[] WIDE = {
         0x1100, 0x115F, 0x231A, 0x231B, 0x23E9, 0x23EC, 0x2E80, 0x303E, 0x3041, 0x33FF, 0x3400, 0x4DBF, 0x4E00, 0x9FFF,
@@ -13,7 +13,7 @@ final class Glyphs {
 
     private static final int ZERO_WIDTH_JOINER = 0x200D;
 
-    private Glyphs() {}
+    private DisplayWidth() {}
 
     /** Returns the display width of a string in columns. */
     static int width(String text) {
@@ -29,7 +29,7 @@ final class Glyphs {
     }
 
     /** Returns the longest prefix that fits into the given number of columns. */
-    static String cut(String text, int columns) {
+    static String truncate(String text, int columns) {
         int end = 0;
         while (end < text.length()) {
             int next = end + Character.charCount(text.codePointAt(end));
@@ -61,7 +61,7 @@ final class Glyphs {
      * Returns whether a character is invisible and can disguise text: a bidirectional control or a zero-width space.
      * Joiners are excluded, because some scripts and emoji need them.
      */
-    static boolean deceives(char c) {
+    static boolean isInvisibleControl(char c) {
         return (c >= 0x202A && c <= 0x202E)
                 || (c >= 0x2066 && c <= 0x2069)
                 || c == 0x200B
