@@ -40,7 +40,7 @@ final class ProcessUnderLock {
         // On SIGINT or SIGTERM, terminate the child before releasing the lock.
         Thread hook = new Thread(
                 () -> {
-                    ProcessTree.end(process, graceMillis);
+                    ProcessTree.terminate(process, graceMillis);
                     HoldingCommand.release(lock);
                 },
                 "end-process");
@@ -48,7 +48,7 @@ final class ProcessUnderLock {
         AtomicReference<@Nullable StoreException> loss = new AtomicReference<>();
         var unused = lock.lost().thenAccept(cause -> {
             loss.set(cause);
-            ProcessTree.end(process, graceMillis);
+            ProcessTree.terminate(process, graceMillis);
         });
         int exitCode = await(process);
         HoldingCommand.removeShutdownHook(hook);
@@ -65,7 +65,7 @@ final class ProcessUnderLock {
         try {
             return process.waitFor();
         } catch (InterruptedException e) {
-            ProcessTree.end(process, graceMillis);
+            ProcessTree.terminate(process, graceMillis);
             Thread.currentThread().interrupt();
             return ExitCode.FAILED;
         }

@@ -13,8 +13,8 @@ public final class ProcessTree {
     private ProcessTree() {}
 
     /** Sends SIGTERM to the process and its descendants, and SIGKILL to those that outlive the grace period. */
-    public static void end(Process process, long graceMillis) {
-        Set<ProcessHandle> all = stopped(process.toHandle());
+    public static void terminate(Process process, long graceMillis) {
+        Set<ProcessHandle> all = suspendAll(process.toHandle());
         all.forEach(ProcessHandle::destroy);
         signal("CONT", all);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
@@ -33,7 +33,7 @@ public final class ProcessTree {
      * Suspends the process and its descendants with SIGSTOP and returns them, so that none can fork unnoticed. The
      * children of an exited process are reparented, and would keep running without the lock.
      */
-    private static Set<ProcessHandle> stopped(ProcessHandle root) {
+    private static Set<ProcessHandle> suspendAll(ProcessHandle root) {
         Set<ProcessHandle> known = new LinkedHashSet<>();
         List<ProcessHandle> found = List.of(root);
         while (known.addAll(found)) {

@@ -209,7 +209,7 @@ final class ServiceRegister extends StreamCommand {
         Thread farewell = new Thread(
                 () -> {
                     deregister(registered);
-                    ProcessTree.end(process, GRACE_MILLIS);
+                    ProcessTree.terminate(process, GRACE_MILLIS);
                 },
                 "store-farewell");
         Runtime.getRuntime().addShutdownHook(farewell);
@@ -217,7 +217,7 @@ final class ServiceRegister extends StreamCommand {
         try {
             exitCode = process.waitFor();
         } catch (InterruptedException e) {
-            ProcessTree.end(process, GRACE_MILLIS);
+            ProcessTree.terminate(process, GRACE_MILLIS);
             Thread.currentThread().interrupt();
             exitCode = ExitCode.FAILED;
         }
