@@ -37,7 +37,7 @@ final class ServiceList extends CallCommand {
     String prefix = "";
 
     @Mixin
-    final MemoryReadFlags read = new MemoryReadFlags();
+    final DiscoveryReadFlags read = new DiscoveryReadFlags();
 
     ServiceList(Context context) {
         super(context);

@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
             "  store service register payments 10.0.0.7:8080 --http-check /health"
         })
 final class ServiceRegister extends StreamCommand {
-    private static final Duration FAREWELL = Duration.ofSeconds(2);
+    private static final Duration DEREGISTER_TIMEOUT = Duration.ofSeconds(2);
     /** The time between SIGTERM and SIGKILL for the child command. */
     private static final long GRACE_MILLIS = 5_000;
 
@@ -181,12 +181,12 @@ final class ServiceRegister extends StreamCommand {
         }
         if (command.isEmpty()) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> deregister(registered), "store-farewell"));
-            return waitForEver();
+            return waitForever();
         }
         return runCommand(registered);
     }
 
-    private static int waitForEver() {
+    private static int waitForever() {
         try {
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
@@ -206,13 +206,13 @@ final class ServiceRegister extends StreamCommand {
             throw e;
         }
         // Deregister first, so that callers move to other instances while the command finishes its work.
-        Thread farewell = new Thread(
+        Thread shutdownHook = new Thread(
                 () -> {
                     deregister(registered);
                     ProcessTree.terminate(process, GRACE_MILLIS);
                 },
                 "store-farewell");
-        Runtime.getRuntime().addShutdownHook(farewell);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         int exitCode;
         try {
             exitCode = process.waitFor();
@@ -221,7 +221,7 @@ final class ServiceRegister extends StreamCommand {
             Thread.currentThread().interrupt();
             exitCode = ExitCode.FAILED;
         }
-        HoldingCommand.removeShutdownHook(farewell);
+        HoldingCommand.removeShutdownHook(shutdownHook);
         deregister(registered);
         return exitCode;
     }
@@ -239,7 +239,7 @@ final class ServiceRegister extends StreamCommand {
 
     private static void deregister(RegisteredInstance registered) {
         try {
-            registered.deregister().get(FAREWELL.toMillis(), TimeUnit.MILLISECONDS);
+            registered.deregister().get(DEREGISTER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -248,7 +248,7 @@ final class ServiceRegister extends StreamCommand {
         }
     }
 
-    private HostPort place() {
+    private HostPort hostPort() {
         try {
             return HostPort.parse(address, null);
         } catch (IllegalArgumentException e) {
@@ -258,16 +258,16 @@ final class ServiceRegister extends StreamCommand {
     }
 
     private Registration registration() throws IOException {
-        HostPort place = place();
+        HostPort hostPort = hostPort();
         if (node.isEmpty()) {
             node = host();
         }
         if (id.isEmpty()) {
-            id = Integer.toString(place.port());
+            id = Integer.toString(hostPort.port());
         }
         Registration made = Registration.of(service, node, id)
-                .address(place.host())
-                .port("", place.port(), protocol)
+                .address(hostPort.host())
+                .port("", hostPort.port(), protocol)
                 .version(version)
                 .zone(zone)
                 .region(region)

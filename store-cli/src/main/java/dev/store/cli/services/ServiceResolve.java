@@ -103,7 +103,7 @@ final class ServiceResolve extends CallCommand {
     int limit;
 
     @Mixin
-    final MemoryReadFlags read = new MemoryReadFlags();
+    final DiscoveryReadFlags read = new DiscoveryReadFlags();
 
     ServiceResolve(Context context) {
         super(context);

@@ -59,7 +59,7 @@ final class ServiceWatchCommand extends StreamCommand {
         }
         Printer printer = new Printer();
         try (ServiceWatch watch = begin(client, printer)) {
-            printer.ended.join();
+            printer.done.join();
             return ExitCode.OK;
         } catch (CompletionException e) {
             if (e.getCause() instanceof UncheckedIOException failure) {
@@ -82,7 +82,7 @@ final class ServiceWatchCommand extends StreamCommand {
     }
 
     private final class Printer implements ServiceListener {
-        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
         private volatile boolean begun;
         private long lines;
 
@@ -114,7 +114,7 @@ final class ServiceWatchCommand extends StreamCommand {
             int exit = ExitCode.of(cause.code());
             if (exit == ExitCode.USAGE || (exit == ExitCode.DENIED && !begun)) {
                 // A retry would fail with the same error.
-                ended.completeExceptionally(cause);
+                done.completeExceptionally(cause);
                 return;
             }
             context.err().println("store: interrupted, reconnecting: " + cause.getMessage());
@@ -149,19 +149,19 @@ final class ServiceWatchCommand extends StreamCommand {
             }
             lines++;
             if (limit > 0 && lines >= limit) {
-                ended.complete(null);
+                done.complete(null);
             }
         }
 
         private void print(String text) {
-            if (ended.isDone()) {
+            if (done.isDone()) {
                 return;
             }
             try {
                 context.println(text);
                 context.out().flush();
             } catch (IOException e) {
-                ended.completeExceptionally(new UncheckedIOException(e));
+                done.completeExceptionally(new UncheckedIOException(e));
             }
         }
     }

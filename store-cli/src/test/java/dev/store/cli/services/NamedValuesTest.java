@@ -23,7 +23,7 @@ class NamedValuesTest {
     }
 
     @Test
-    void severalMayStandInOneOptionOrInMany() {
+    void pairsMayBeCommaSeparatedOrRepeated() {
         ServiceRegister command = parsed(
                 "--meta",
                 "team=A,env = prod,hosts=a,b",
@@ -49,7 +49,7 @@ class NamedValuesTest {
                 "--meta team | NAME=VALUE",
                 "--meta =x | NAME=VALUE"
             })
-    void whatIsNoneIsRefusedByName(String typed, String expected) {
+    void anInvalidPairIsRejectedWithTheExpectedForm(String typed, String expected) {
         assertThatThrownBy(() -> parsed(typed.split(" "))).hasMessageContaining("expected: " + expected);
     }
 }

@@ -69,18 +69,18 @@ class ServiceCommandsTest {
                 .build();
     }
 
-    private static ScriptedMember resolving(ResolveResponse.Builder answer) throws IOException {
+    private static ScriptedMember resolving(ResolveResponse.Builder response) throws IOException {
         return ScriptedMember.start(unary(
-                DiscoveryGrpc.getResolveMethod(), q -> answer.setHeader(HEADER).build()));
+                DiscoveryGrpc.getResolveMethod(), q -> response.setHeader(HEADER).build()));
     }
 
     @Test
-    void resolvePrintsATableAndSendsWhatWasAsked() throws IOException {
-        ResolveResponse.Builder answer = ResolveResponse.newBuilder()
+    void resolveSendsTheFiltersAndPrintsATable() throws IOException {
+        ResolveResponse.Builder response = ResolveResponse.newBuilder()
                 .setKnown(true)
                 .setProtected(true)
                 .addInstances(instance("1", HealthStatus.HEALTH_STATUS_CRITICAL));
-        try (ScriptedMember member = resolving(answer)) {
+        try (ScriptedMember member = resolving(response)) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run(
                             "service",
@@ -140,7 +140,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void policyChangesWhatIsNamedAndKeepsTheRest() throws IOException {
+    void policyChangesOnlyTheGivenSettings() throws IOException {
         ServicePolicy before = ServicePolicy.newBuilder()
                 .setProtectPercent(0)
                 .setDefaultVersion("2")
@@ -180,7 +180,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void badPoliciesAreRefusedBeforeAnythingIsAsked() throws IOException {
+    void invalidPoliciesAreRejectedBeforeAnyRequest() throws IOException {
         try (ScriptedMember member = ScriptedMember.start()) {
             CommandRun run =
                     CommandRun.against(member.endpoint()).run("service", "policy", "pay", "--balancing", "fairest");
@@ -194,7 +194,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void forgetSaysAtWhichRevision() throws IOException {
+    void forgetPrintsTheRevision() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getForgetServiceMethod(),
                 q -> ForgetServiceResponse.newBuilder().setHeader(HEADER).build()))) {
@@ -235,7 +235,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void deregisterSaysNoWhereThereIsNone() throws IOException {
+    void deregisterOfAMissingInstanceExitsWithOne() throws IOException {
         try (ScriptedMember member =
                 ScriptedMember.start(unary(DiscoveryGrpc.getDeregisterMethod(), q -> DeregisterResponse.newBuilder()
                         .setHeader(HEADER)
@@ -253,7 +253,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void drainCanBeTakenBack() throws IOException {
+    void drainCanBeUndone() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getUpdateInstanceMethod(),
                 q -> UpdateInstanceResponse.newBuilder().setHeader(HEADER).build()))) {
@@ -292,7 +292,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void instancesOfTwoMachinesAreTwo() throws IOException {
+    void theNodeDefaultsToTheSystemHostName() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getRegisterMethod(),
                 q -> RegisterResponse.newBuilder().setHeader(HEADER).build()))) {
@@ -309,7 +309,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void instanceWhoseCommandCannotBeStartedIsTakenBack() throws IOException {
+    void instanceIsDeregisteredIfItsCommandCannotStart() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(
                         DiscoveryGrpc.getRegisterMethod(),
@@ -364,7 +364,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void registerSaysWhenItTakesThePlaceOfAnInstanceElsewhere() throws IOException {
+    void registerWarnsWhenItReplacesAnInstanceAtAnotherAddress() throws IOException {
         try (ScriptedMember member =
                 ScriptedMember.start(unary(DiscoveryGrpc.getRegisterMethod(), q -> RegisterResponse.newBuilder()
                         .setReplacedAddress("10.0.0.1")
@@ -381,7 +381,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void watchPrintsInstancesAndEndsAtItsLimit() throws IOException {
+    void watchPrintsInstancesAndExitsAtItsLimit() throws IOException {
         List<WatchServicesResponse> script = List.of(
                 WatchServicesResponse.newBuilder()
                         .setRevision(40)
@@ -401,7 +401,7 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void watchEndsWhereMembersWouldRefuseItForEver() throws IOException {
+    void watchExitsOnAPermanentError() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(unary(DiscoveryGrpc.getWatchServicesMethod(), request -> {
             throw new StoreException(ErrorCode.INVALID_ARGUMENT, "service: \"bad name\"");
         }))) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The consistency options of a discovery read, which a member serves from its memory by default. */
-final class MemoryReadFlags {
+final class DiscoveryReadFlags {
     @Option(
             names = "--linearizable",
             order = 20,
