@@ -23,7 +23,7 @@ final class SnapshotDownload implements Closeable {
     private long revision;
     private boolean maybeBehind;
     private String sha256 = "";
-    private byte[] announced = {};
+    private byte[] expectedSha256 = {};
     private long shownAt = System.nanoTime();
     private boolean shown;
 
@@ -48,7 +48,7 @@ final class SnapshotDownload implements Closeable {
         digest.update(data);
         bytes += data.length;
         if (!chunk.getSha256().isEmpty()) {
-            announced = chunk.getSha256().toByteArray();
+            expectedSha256 = chunk.getSha256().toByteArray();
         }
         progress();
     }
@@ -57,13 +57,13 @@ final class SnapshotDownload implements Closeable {
     void complete() throws IOException {
         byte[] computed = digest.digest();
         sha256 = HexFormat.of().formatHex(computed);
-        if (!MessageDigest.isEqual(computed, announced)) {
+        if (!MessageDigest.isEqual(computed, expectedSha256)) {
             throw new LocalFailure(
                     "SNAPSHOT_DAMAGED",
                     "the snapshot is corrupt or truncated: sha256 " + sha256 + " (expected: "
-                            + (announced.length == 0
+                            + (expectedSha256.length == 0
                                     ? "a checksum at the end of the stream"
-                                    : HexFormat.of().formatHex(announced))
+                                    : HexFormat.of().formatHex(expectedSha256))
                             + ")",
                     "No usable snapshot was saved. Try again, or choose another member with --endpoints.",
                     ExitCode.FAILED);

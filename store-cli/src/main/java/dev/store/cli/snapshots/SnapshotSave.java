@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "  store snapshot save rescue.store --stale                      after a permanent loss of quorum"
         })
 final class SnapshotSave extends CallCommand {
-    private static final long SILENCE_MILLIS = 30_000;
+    private static final long IDLE_TIMEOUT_MILLIS = 30_000;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "File to write.")
     Path file = Path.of("");
@@ -75,7 +75,7 @@ final class SnapshotSave extends CallCommand {
                 return ExitCode.OK;
             } catch (StoreException e) {
                 if (!stale || !e.code().retryable()) {
-                    throw withoutMajority(e);
+                    throw withQuorumHint(e);
                 }
                 if (download.bytes() == 0) {
                     // The reader of a pipe would take closing and reopening it for the end of the data.
@@ -93,7 +93,7 @@ final class SnapshotSave extends CallCommand {
         return ExitCode.OK;
     }
 
-    private static RuntimeException withoutMajority(StoreException e) {
+    private static RuntimeException withQuorumHint(StoreException e) {
         return switch (e.code()) {
             case NO_LEADER, NOT_READY, DEADLINE_EXCEEDED ->
                 new LocalFailure(
@@ -113,7 +113,7 @@ final class SnapshotSave extends CallCommand {
                         .setOnlyCurrent(onlyCurrent)
                         .setHeartbeats(true)
                         .build(),
-                SILENCE_MILLIS,
+                IDLE_TIMEOUT_MILLIS,
                 (SnapshotChunk chunk) -> download.add(chunk));
         download.complete();
         String summary = summary(calls, download);

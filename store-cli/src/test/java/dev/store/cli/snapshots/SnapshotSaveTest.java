@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@code store snapshot save} against a scripted member. */
 class SnapshotSaveTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static List<SnapshotChunk> chunks(byte[] sha256) {
         return List.of(
@@ -47,36 +47,36 @@ class SnapshotSaveTest {
             String[] line = new String[3 + more.length];
             line[0] = "snapshot";
             line[1] = "save";
-            line[2] = folder.resolve("backup").toString();
+            line[2] = directory.resolve("backup").toString();
             System.arraycopy(more, 0, line, 3, more.length);
             return CommandRun.against(member.endpoint()).run(line);
         }
     }
 
-    private static byte[] right() throws Exception {
+    private static byte[] correctSha256() throws Exception {
         return MessageDigest.getInstance("SHA-256").digest("all of it".getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
-    void aWholeSnapshotGetsItsName() throws Exception {
-        CommandRun run = save(chunks(right()));
+    void aCompleteSnapshotIsRenamedToTheTargetFile() throws Exception {
+        CommandRun run = save(chunks(correctSha256()));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).contains("revision 42, 9 B, sha256 ");
-        assertThat(folder).isDirectoryContaining("glob:**/backup").isDirectoryNotContaining("glob:**.part");
-        assertThat(folder.resolve("backup")).hasContent("all of it");
+        assertThat(directory).isDirectoryContaining("glob:**/backup").isDirectoryNotContaining("glob:**.part");
+        assertThat(directory.resolve("backup")).hasContent("all of it");
     }
 
     @Test
     void aDamagedOrUnfinishedSnapshotLeavesNothing() throws Exception {
         assertThat(save(chunks(new byte[32])).err()).contains("corrupt or truncated");
-        assertThat(save(chunks(right()).subList(0, 1)).exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(folder).isEmptyDirectory();
+        assertThat(save(chunks(correctSha256()).subList(0, 1)).exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void aMemberWithoutAMajorityIsSavedOnlyIfThatIsSaid() throws Exception {
-        byte[] sum = right();
+    void savingWithoutAQuorumRequiresStale() throws Exception {
+        byte[] sum = correctSha256();
         try (ScriptedMember survivor = ScriptedMember.start(
                 new ScriptedMember.Stub<>(MaintenanceGrpc.getSnapshotMethod(), (request, observer) -> {
                     if (request.getOnlyCurrent()) {
@@ -90,49 +90,49 @@ class SnapshotSaveTest {
                     observer.onNext(chunks(sum).get(1));
                     observer.onCompleted();
                 }))) {
-            String file = folder.resolve("rescue").toString();
+            String file = directory.resolve("rescue").toString();
             String[] plain = {"snapshot", "save", file, "--timeout", "1s"};
 
             CommandRun refused = CommandRun.against(survivor.endpoint()).run(plain);
             assertThat(refused.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(refused.err()).contains("--stale");
-            assertThat(folder).isEmptyDirectory();
+            assertThat(directory).isEmptyDirectory();
 
             String[] stale = Arrays.copyOf(plain, plain.length + 1);
             stale[plain.length] = "--stale";
             CommandRun saved = CommandRun.against(survivor.endpoint()).run(stale);
             assertThat(saved.exitCode()).as(saved.err()).isEqualTo(ExitCode.OK);
             assertThat(saved.err()).contains("may be missing");
-            assertThat(folder.resolve("rescue")).hasContent("all of it");
+            assertThat(directory.resolve("rescue")).hasContent("all of it");
         }
     }
 
     @Test
     void anExistingFileIsReplacedOnlyByForce() throws Exception {
-        Files.writeString(folder.resolve("backup"), "older");
+        Files.writeString(directory.resolve("backup"), "older");
 
-        assertThat(save(chunks(right())).exitCode()).isEqualTo(ExitCode.CONFLICT);
-        assertThat(folder.resolve("backup")).hasContent("older");
-        assertThat(save(chunks(right()), "--force").exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(folder.resolve("backup")).hasContent("all of it");
+        assertThat(save(chunks(correctSha256())).exitCode()).isEqualTo(ExitCode.CONFLICT);
+        assertThat(directory.resolve("backup")).hasContent("older");
+        assertThat(save(chunks(correctSha256()), "--force").exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(directory.resolve("backup")).hasContent("all of it");
     }
 
     @Test
     void onlyTheOwnerCanReadASnapshot() throws Exception {
-        Path file = Files.writeString(folder.resolve("backup"), "older");
+        Path file = Files.writeString(directory.resolve("backup"), "older");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
-        save(chunks(right()), "--force");
+        save(chunks(correctSha256()), "--force");
 
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
     void aPipeIsWrittenAndNotReplaced() throws Exception {
-        Path pipe = NamedPipe.create(folder.resolve("backup"));
+        Path pipe = NamedPipe.create(directory.resolve("backup"));
         Process reader = new ProcessBuilder("cat", pipe.toString()).start();
         try {
-            CommandRun run = save(chunks(right()));
+            CommandRun run = save(chunks(correctSha256()));
 
             assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
             assertThat(run.out()).isEmpty();
