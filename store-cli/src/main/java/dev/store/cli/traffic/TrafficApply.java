@@ -62,7 +62,7 @@ final class TrafficApply extends CallCommand {
     boolean dryRun;
 
     @Mixin
-    final ChangeAuthorOptions words = new ChangeAuthorOptions();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     TrafficApply(Context context) {
         super(context);
@@ -82,12 +82,12 @@ final class TrafficApply extends CallCommand {
         ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
-                .setAuthor(words.author(context))
-                .setComment(words.comment)
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment)
                 .setDryRun(dryRun);
         for (PolicyFile.Policy policy : policies) {
             request.addDrafts(ConfigDraft.newBuilder()
-                    .setKey(Policies.key(policy.service()))
+                    .setKey(PolicyEntries.key(policy.service()))
                     .setType(ConfigType.CONFIG_TYPE_YAML)
                     .setContent(ByteString.copyFromUtf8(policy.text()))
                     .setKeepLabels(true)
@@ -98,7 +98,7 @@ final class TrafficApply extends CallCommand {
         for (PolicyFile.Policy policy : policies) {
             notes.put(policy.service(), notes(calls, policy));
         }
-        Policies.print(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun, notes);
+        PolicyEntries.print(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun, notes);
         return ExitCode.OK;
     }
 

@@ -27,7 +27,7 @@ final class TrafficDelete extends CallCommand {
     List<String> services = List.of();
 
     @Mixin
-    final ChangeAuthorOptions words = new ChangeAuthorOptions();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     TrafficDelete(Context context) {
         super(context);
@@ -38,12 +38,12 @@ final class TrafficDelete extends CallCommand {
         ConfigDeleteRequest.Builder request = ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
-                .setAuthor(words.author(context))
-                .setComment(words.comment);
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment);
         services.forEach(
-                service -> request.addDeletions(ConfigDeletion.newBuilder().setKey(Policies.key(service))));
-        ConfigDeleteResponse response = Policies.ask(calls, ConfigMethods.delete(), request.build());
-        Policies.print(this, response.getHeader().getRevision(), response.getOutcomesList(), false, Map.of());
+                service -> request.addDeletions(ConfigDeletion.newBuilder().setKey(PolicyEntries.key(service))));
+        ConfigDeleteResponse response = PolicyEntries.call(calls, ConfigMethods.delete(), request.build());
+        PolicyEntries.print(this, response.getHeader().getRevision(), response.getOutcomesList(), false, Map.of());
         return ExitCode.OK;
     }
 }

@@ -47,13 +47,13 @@ final class TrafficDiff extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        ConfigDiffResponse response = Policies.ask(
+        ConfigDiffResponse response = PolicyEntries.call(
                 calls,
                 ConfigMethods.diff(),
                 ConfigDiffRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())
-                        .setKey(Policies.key(service))
+                        .setKey(PolicyEntries.key(service))
                         .setFromVersion(from)
                         .setToVersion(to)
                         .setContext(LINES)

@@ -35,13 +35,13 @@ final class TrafficGet extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        ConfigGetResponse response = Policies.ask(
+        ConfigGetResponse response = PolicyEntries.call(
                 calls,
                 ConfigMethods.get(),
                 ConfigGetRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())
-                        .setKey(Policies.key(service))
+                        .setKey(PolicyEntries.key(service))
                         .setVersion(version)
                         .build());
         ConfigEntry entry = response.getEntry();

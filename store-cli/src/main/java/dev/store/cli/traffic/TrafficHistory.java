@@ -38,13 +38,13 @@ final class TrafficHistory extends CallCommand {
 
     @Override
     protected int run(BlockingClient calls) throws IOException {
-        ConfigHistoryResponse response = Policies.ask(
+        ConfigHistoryResponse response = PolicyEntries.call(
                 calls,
                 ConfigMethods.history(),
                 ConfigHistoryRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())
-                        .setKey(Policies.key(service))
+                        .setKey(PolicyEntries.key(service))
                         .setLimit(limit)
                         .build());
         Listing<ConfigEntry> versions = listing("versions", ConfigHistory.columns(response.getNewestVersion()));

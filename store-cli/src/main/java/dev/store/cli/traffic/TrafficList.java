@@ -46,7 +46,7 @@ final class TrafficList extends CallCommand {
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())
-                .setGroup(Policies.GROUP);
+                .setGroup(PolicyEntries.GROUP);
         Listing<ConfigEntry> policies = listing("policies", COLUMNS);
         boolean more = true;
         while (more) {

@@ -41,7 +41,7 @@ final class TrafficRollback extends CallCommand {
     long version;
 
     @Mixin
-    final ChangeAuthorOptions words = new ChangeAuthorOptions();
+    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     TrafficRollback(Context context) {
         super(context);
@@ -52,23 +52,23 @@ final class TrafficRollback extends CallCommand {
         ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
-                .setKey(Policies.key(service))
+                .setKey(PolicyEntries.key(service))
                 .setToVersion(version)
-                .setAuthor(words.author(context))
-                .setComment(words.comment);
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment);
         if (version == 0) {
-            ConfigHistoryResponse history = Policies.ask(
+            ConfigHistoryResponse history = PolicyEntries.call(
                     calls,
                     ConfigMethods.history(),
                     ConfigHistoryRequest.newBuilder()
                             .setNamespace(namespace())
-                            .setKey(Policies.key(service))
+                            .setKey(PolicyEntries.key(service))
                             .build());
             // The expected version prevents the rollback from undoing a concurrent change that the user has not seen.
-            request.setToVersion(before(history)).setExpectedVersion(history.getNewestVersion());
+            request.setToVersion(previousStableVersion(history)).setExpectedVersion(history.getNewestVersion());
         }
-        ConfigPublishResponse response = Policies.ask(calls, ConfigMethods.rollback(), request.build());
-        Policies.print(
+        ConfigPublishResponse response = PolicyEntries.call(calls, ConfigMethods.rollback(), request.build());
+        PolicyEntries.print(
                 this,
                 response.getHeader().getRevision(),
                 response.getOutcomesList(),
@@ -78,7 +78,7 @@ final class TrafficRollback extends CallCommand {
     }
 
     /** Returns the last version before the newest that is neither a canary version nor a deletion. */
-    private long before(ConfigHistoryResponse history) {
+    private long previousStableVersion(ConfigHistoryResponse history) {
         return history.getVersionsList().stream()
                 .filter(one -> !one.getDeleted() && !one.getGray())
                 .mapToLong(ConfigEntry::getVersion)

@@ -38,7 +38,7 @@ class TrafficCommandsTest {
             "# both\n---\nservice: payments\ntimeout: 2s\n--- \n{\"service\": \"orders\", \"timeout\": \"1s\"}\n...\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static ScriptedMember publishing() throws IOException {
         return ScriptedMember.start(
@@ -60,10 +60,10 @@ class TrafficCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
-    void applyPublishesAllPoliciesOfAFileAtOnceHoweverItWasSaved(String charset) throws IOException {
+    void applyPublishesAllPoliciesAtomicallyInAnyEncoding(String charset) throws IOException {
         String mark = charset.equals("UTF-16") ? "" : "\uFEFF";
         Path file = Files.write(
-                folder.resolve("all.yaml"), (mark + TWO.replace("\n", "\r\n")).getBytes(Charset.forName(charset)));
+                directory.resolve("all.yaml"), (mark + TWO.replace("\n", "\r\n")).getBytes(Charset.forName(charset)));
         try (ScriptedMember member = publishing()) {
             CommandRun run = CommandRun.against(member.endpoint()).run("traffic", "apply", "-f", file.toString());
 
@@ -99,7 +99,7 @@ class TrafficCommandsTest {
                 "# nothing | contains no policy (expected: fields such as service, routes)"
             })
     void aFileThatHoldsNoPoliciesIsRefusedWithTheLine(String text, String message) throws IOException {
-        Path file = Files.writeString(folder.resolve("bad.yaml"), text.replace("\\n", "\n"));
+        Path file = Files.writeString(directory.resolve("bad.yaml"), text.replace("\\n", "\n"));
 
         CommandRun run = CommandRun.against("127.0.0.1:1").run("traffic", "apply", "-f", file.toString());
 
@@ -108,7 +108,7 @@ class TrafficCommandsTest {
     }
 
     @Test
-    void aFileThatIsTakenForAServiceIsNamedAsItShouldBeTyped() {
+    void aFileNameGivenAsTheServiceGetsAHint() {
         CommandRun run = CommandRun.against("127.0.0.1:1").run("traffic", "apply", "shop.yaml");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -117,7 +117,7 @@ class TrafficCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"get", "history", "diff", "rollback", "delete"})
-    void aServiceWithoutAPolicyIsCalledThatAndNotAnEntry(String command) throws IOException {
+    void aMissingPolicyIsReportedByServiceName(String command) throws IOException {
         String said = "entry: store.traffic/shpo (expected: an entry of namespace default)";
         try (ScriptedMember member = ScriptedMember.start(
                 failing(ConfigGrpc.getGetMethod(), ErrorCode.CONFIG_NOT_FOUND, said),
@@ -133,7 +133,7 @@ class TrafficCommandsTest {
     }
 
     @Test
-    void rollbackGoesToTheVersionBeforeTheNewestUnlessSomebodyElseWasFaster() throws IOException {
+    void rollbackRestoresThePreviousStableVersionAndExpectsTheNewest() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
                         .setNewestVersion(5)

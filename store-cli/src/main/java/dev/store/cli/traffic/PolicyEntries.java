@@ -15,26 +15,26 @@ import java.util.List;
 import java.util.Map;
 
 /** Maps traffic policies to the configuration entries that store them, and prints the results of policy changes. */
-final class Policies {
+final class PolicyEntries {
     static final String GROUP = "store.traffic";
 
-    private Policies() {}
+    private PolicyEntries() {}
 
     static ConfigKey key(String service) {
         return ConfigKey.newBuilder().setGroup(GROUP).setName(service).build();
     }
 
     /** Makes a configuration call, and rewords a not-found error in terms of the service instead of the entry. */
-    static <Q extends MessageLite, R extends MessageLite> R ask(BlockingClient calls, Method<Q, R> method, Q request) {
+    static <Q extends MessageLite, R extends MessageLite> R call(BlockingClient calls, Method<Q, R> method, Q request) {
         try {
             return calls.unary(method, request);
         } catch (StoreException e) {
-            String said = String.valueOf(e.getMessage());
+            String message = String.valueOf(e.getMessage());
             String start = "entry: " + GROUP + "/";
-            if (e.code() != ErrorCode.CONFIG_NOT_FOUND || !said.startsWith(start)) {
+            if (e.code() != ErrorCode.CONFIG_NOT_FOUND || !message.startsWith(start)) {
                 throw e;
             }
-            String service = said.substring(start.length()).replaceFirst(" \\(expected: .*", "");
+            String service = message.substring(start.length()).replaceFirst(" \\(expected: .*", "");
             throw new StoreException(
                     e.code(),
                     "service: \"" + service
