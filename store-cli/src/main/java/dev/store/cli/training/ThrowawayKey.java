@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
  */
 final class ThrowawayKey {
     private static final char[] PASSWORD = "training".toCharArray();
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final KeyStore store;
     private final Path certificate;
@@ -26,8 +26,8 @@ final class ThrowawayKey {
         this.certificate = certificate;
     }
 
-    static ThrowawayKey make(Path folder) throws IOException, InterruptedException, GeneralSecurityException {
-        Path keys = folder.resolve("keys.p12");
+    static ThrowawayKey generate(Path directory) throws IOException, InterruptedException, GeneralSecurityException {
+        Path keys = directory.resolve("keys.p12");
         Process tool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
@@ -51,7 +51,7 @@ final class ThrowawayKey {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        if (!tool.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || tool.exitValue() != 0) {
+        if (!tool.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || tool.exitValue() != 0) {
             tool.destroyForcibly();
             throw new IOException("keytool failed to generate a key");
         }
@@ -61,7 +61,7 @@ final class ThrowawayKey {
         }
         String pem = Base64.getMimeEncoder()
                 .encodeToString(store.getCertificate("own").getEncoded());
-        Path certificate = folder.resolve("certificate.pem");
+        Path certificate = directory.resolve("certificate.pem");
         Files.writeString(certificate, "-----BEGIN CERTIFICATE-----\n" + pem + "\n-----END CERTIFICATE-----\n");
         return new ThrowawayKey(store, certificate);
     }

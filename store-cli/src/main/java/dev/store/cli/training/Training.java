@@ -39,35 +39,35 @@ public final class Training {
     private Training() {}
 
     public static void main(String[] args) throws Exception {
-        try (CannedMember member = CannedMember.start()) {
+        try (StubMember member = StubMember.start()) {
             String endpoints = "127.0.0.1:" + member.port();
             for (String[] each : COMMANDS) {
                 run(Map.of("STORE_ENDPOINTS", endpoints), each);
             }
         }
-        Path folder = Files.createTempDirectory("store-training");
+        Path directory = Files.createTempDirectory("store-training");
         try {
-            trainSecured(folder);
+            trainSecured(directory);
         } catch (IOException | GeneralSecurityException e) {
             // The JDK has no keytool. The only consequence is that commands over TLS start more slowly.
             System.out.println("without TLS: " + e);
         } finally {
-            try (Stream<Path> files = Files.list(folder)) {
+            try (Stream<Path> files = Files.list(directory)) {
                 for (Path file : files.toList()) {
                     Files.delete(file);
                 }
             }
-            Files.delete(folder);
+            Files.delete(directory);
         }
         System.out.println("trained");
     }
 
     /** Runs commands through a context with TLS and a token. */
-    private static void trainSecured(Path folder) throws IOException, GeneralSecurityException, InterruptedException {
-        ThrowawayKey key = ThrowawayKey.make(folder);
-        try (CannedMember member = CannedMember.start(key.context())) {
+    private static void trainSecured(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+        ThrowawayKey key = ThrowawayKey.generate(directory);
+        try (StubMember member = StubMember.start(key.context())) {
             Map<String, String> environment =
-                    Map.of("STORE_CONFIG", folder.resolve("contexts.yaml").toString());
+                    Map.of("STORE_CONFIG", directory.resolve("contexts.yaml").toString());
             String endpoint = "localhost:" + member.port();
             run(
                     environment,

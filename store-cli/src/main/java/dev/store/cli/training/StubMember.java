@@ -36,19 +36,19 @@ import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
 /** A stub member for {@link Training}, which returns a fixed response for each method. */
-final class CannedMember implements Closeable {
+final class StubMember implements Closeable {
     private final ServerSocket server;
 
-    private CannedMember(ServerSocket server) {
+    private StubMember(ServerSocket server) {
         this.server = server;
     }
 
-    static CannedMember start() throws IOException {
+    static StubMember start() throws IOException {
         return start(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
     }
 
     /** Starts a stub that uses TLS. */
-    static CannedMember start(SSLContext context) throws IOException {
+    static StubMember start(SSLContext context) throws IOException {
         SSLServerSocket server = (SSLServerSocket)
                 context.getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         SSLParameters parameters = server.getSSLParameters();
@@ -57,8 +57,8 @@ final class CannedMember implements Closeable {
         return start(server);
     }
 
-    private static CannedMember start(ServerSocket server) {
-        CannedMember member = new CannedMember(server);
+    private static StubMember start(ServerSocket server) {
+        StubMember member = new StubMember(server);
         Thread thread = new Thread(member::accept, "canned-member");
         thread.setDaemon(true);
         thread.start();
@@ -78,11 +78,11 @@ final class CannedMember implements Closeable {
                 FrameWriter writer = http2.newWriter(sink, false);
                 FrameReader reader = http2.newReader(source, false);
                 reader.readConnectionPreface();
-                Conversation conversation = new Conversation(writer);
+                ConnectionHandler conversation = new ConnectionHandler(writer);
                 writer.settings(new Settings());
                 writer.flush();
                 while (reader.nextFrame(conversation)) {
-                    conversation.answer();
+                    conversation.respond();
                 }
             } catch (IOException e) {
                 // The command has disconnected. Accept the next one.
@@ -95,7 +95,7 @@ final class CannedMember implements Closeable {
         server.close();
     }
 
-    private static @Nullable MessageLite answerTo(String path) {
+    private static @Nullable MessageLite responseFor(String path) {
         ResponseHeader header = ResponseHeader.newBuilder().setRevision(1).build();
         KeyValue entry = KeyValue.newBuilder()
                 .setKey(com.google.protobuf.ByteString.copyFromUtf8("key"))
@@ -133,39 +133,39 @@ final class CannedMember implements Closeable {
     }
 
     /** Handles the frames of one connection. */
-    private static final class Conversation implements FrameReader.Handler {
+    private static final class ConnectionHandler implements FrameReader.Handler {
         private final FrameWriter writer;
         private String path = "";
-        private int asked;
+        private int pendingStream;
 
-        Conversation(FrameWriter writer) {
+        ConnectionHandler(FrameWriter writer) {
             this.writer = writer;
         }
 
         /** Sends the response if a complete request has arrived. */
-        void answer() throws IOException {
-            MessageLite answer = answerTo(path);
-            if (asked == 0 || answer == null) {
+        void respond() throws IOException {
+            MessageLite response = responseFor(path);
+            if (pendingStream == 0 || response == null) {
                 return;
             }
-            byte[] message = answer.toByteArray();
+            byte[] message = response.toByteArray();
             Buffer data = new Buffer();
             data.writeByte(0);
             data.writeInt(message.length);
             data.write(message);
             writer.headers(
-                    asked, List.of(new Header(":status", "200"), new Header("content-type", "application/grpc")));
-            writer.data(false, asked, data, (int) data.size());
-            writer.synReply(true, asked, List.of(new Header("grpc-status", "0")));
+                    pendingStream, List.of(new Header(":status", "200"), new Header("content-type", "application/grpc")));
+            writer.data(false, pendingStream, data, (int) data.size());
+            writer.synReply(true, pendingStream, List.of(new Header("grpc-status", "0")));
             writer.flush();
-            asked = 0;
+            pendingStream = 0;
         }
 
         @Override
         public void data(boolean last, int id, BufferedSource source, int length, int paddedLength) throws IOException {
             source.skip(length);
             if (last) {
-                asked = id;
+                pendingStream = id;
             }
         }
 
