@@ -13,7 +13,7 @@ import java.util.List;
 final class Operations {
     private Operations() {}
 
-    static TxnOp of(String name, List<ByteString> parameters, Options options) {
+    static TxnOp of(String name, List<ByteString> parameters, OperationOptions options) {
         TxnOp operation =
                 switch (name) {
                     case "put" -> put(parameters, options);
@@ -25,7 +25,7 @@ final class Operations {
         return operation;
     }
 
-    private static TxnOp put(List<ByteString> parameters, Options options) {
+    private static TxnOp put(List<ByteString> parameters, OperationOptions options) {
         boolean keepValue = options.flag("--keep-value");
         int wanted = keepValue ? 1 : 2;
         if (parameters.size() != wanted) {
@@ -43,7 +43,7 @@ final class Operations {
                 .build();
     }
 
-    private static TxnOp get(List<ByteString> parameters, Options options) {
+    private static TxnOp get(List<ByteString> parameters, OperationOptions options) {
         return TxnOp.newBuilder()
                 .setRange(Range.newBuilder()
                         .setKeys(selector("get", parameters, options))
@@ -53,7 +53,7 @@ final class Operations {
                 .build();
     }
 
-    private static TxnOp del(List<ByteString> parameters, Options options) {
+    private static TxnOp del(List<ByteString> parameters, OperationOptions options) {
         return TxnOp.newBuilder()
                 .setDelete(Delete.newBuilder()
                         .setKeys(selector("del", parameters, options))
@@ -61,7 +61,7 @@ final class Operations {
                 .build();
     }
 
-    private static KeySelector selector(String name, List<ByteString> parameters, Options options) {
+    private static KeySelector selector(String name, List<ByteString> parameters, OperationOptions options) {
         if (parameters.isEmpty() || parameters.size() > 2) {
             throw new IllegalArgumentException(
                     name + ": expected KEY, KEY END, KEY --prefix or KEY --from-key; quote arguments that"

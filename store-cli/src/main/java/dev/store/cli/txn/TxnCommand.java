@@ -108,6 +108,6 @@ public final class TxnCommand extends CallCommand {
     }
 
     private static Txn parse(String text) {
-        return text.stripLeading().startsWith("{") ? JsonForm.parse(text) : TextForm.parse(text);
+        return text.stripLeading().startsWith("{") ? TxnJsonParser.parse(text) : TxnTextParser.parse(text);
     }
 }

@@ -64,7 +64,7 @@ class TransactionFormsTest {
 
     @Test
     void readsThePartsBetweenBlankLines() {
-        assertThat(TextForm.parse("""
+        assertThat(TxnTextParser.parse("""
                 # only if nobody was faster
                 mod("a b") >= 17
                 value(p/ prefix)="x\\ny"
@@ -78,7 +78,7 @@ class TransactionFormsTest {
 
     @Test
     void readsThePartsUnderHeadings() {
-        assertThat(TextForm.parse("""
+        assertThat(TxnTextParser.parse("""
                 if:
                 mod('a b') >= "17"
 
@@ -93,7 +93,7 @@ class TransactionFormsTest {
 
     @Test
     void readsJson() {
-        assertThat(JsonForm.parse("""
+        assertThat(TxnJsonParser.parse("""
                 {"compare": [{"key": "a b", "field": "mod_revision", "op": ">=", "value": 17},
                              {"prefix": "p/", "field": "value", "value": "x\\ny"}],
                  "then": [{"put": {"key": "k", "value_base64": "dv8=", "lease_id": "7", "prev": true}},
@@ -104,7 +104,7 @@ class TransactionFormsTest {
 
     @Test
     void aBlankFirstLineMeansNoCompares() {
-        assertThat(TextForm.parse("\nput a b\n"))
+        assertThat(TxnTextParser.parse("\nput a b\n"))
                 .isEqualTo(Txn.newBuilder()
                         .addThen(TxnOp.newBuilder()
                                 .setPut(Put.newBuilder().setKey(utf8("a")).setValue(utf8("b"))))
@@ -113,7 +113,7 @@ class TransactionFormsTest {
 
     @Test
     void existsAndMissingNeedNoOperator() {
-        assertThat(TextForm.parse("exists(a)\nmissing(b)\nexists(c) != true\n").getCompares(1))
+        assertThat(TxnTextParser.parse("exists(a)\nmissing(b)\nexists(c) != true\n").getCompares(1))
                 .isEqualTo(Compare.newBuilder()
                         .setKeys(key("b"))
                         .setOperator(Compare.Operator.OPERATOR_EQUAL)
@@ -136,7 +136,7 @@ class TransactionFormsTest {
                 "value(a) = b c      | after the comparison",
             })
     void aWrongCompareIsNamedWithItsLine(String line, String message) {
-        assertThatThrownBy(() -> TextForm.parse("# comment\n" + line + "\n"))
+        assertThatThrownBy(() -> TxnTextParser.parse("# comment\n" + line + "\n"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("line 2: ")
                 .hasMessageContaining(message);
@@ -156,7 +156,7 @@ class TransactionFormsTest {
                 "cas a b        | put, get or del",
             })
     void aWrongOperationIsNamedWithItsLine(String line, String message) {
-        assertThatThrownBy(() -> TextForm.parse("\n" + line + "\n"))
+        assertThatThrownBy(() -> TxnTextParser.parse("\n" + line + "\n"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("line 2: ")
                 .hasMessageContaining(message);
@@ -164,7 +164,7 @@ class TransactionFormsTest {
 
     @Test
     void aFourthPartIsRefused() {
-        assertThatThrownBy(() -> TextForm.parse("exists(a)\n\nput a b\n\nput a c\n\nput a d\n"))
+        assertThatThrownBy(() -> TxnTextParser.parse("exists(a)\n\nput a b\n\nput a c\n\nput a d\n"))
                 .hasMessageContaining("a fourth part");
     }
 
@@ -184,25 +184,25 @@ class TransactionFormsTest {
                 "{\"then\": [{\"txn\": {\"then\": [{\"txn\": {\"then\": [{\"txn\": {\"then\": [{\"txn\": {}}]}}]}}]}}]}"
             })
     void wrongJsonIsRefused(String json) {
-        assertThatThrownBy(() -> JsonForm.parse(json))
+        assertThatThrownBy(() -> TxnJsonParser.parse(json))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("transaction");
     }
 
     @Test
     void aMissingBlankLineBeforeTheOperationsIsNamed() {
-        assertThatThrownBy(() -> TextForm.parse("put greeting hello\n"))
+        assertThatThrownBy(() -> TxnTextParser.parse("put greeting hello\n"))
                 .hasMessageContaining("line 1: not a comparison")
                 .hasMessageContaining("start with the blank line if there are no comparisons");
     }
 
     @Test
-    void jsonInWhichANameStandsTwiceIsRefused() {
+    void jsonWithADuplicateKeyIsRejected() {
         assertThatThrownBy(
-                        () -> JsonForm.parse("{\"then\":[{\"put\":{\"key\":\"k\",\"value\":\"a\",\"value\":\"b\"}}]}"))
+                        () -> TxnJsonParser.parse("{\"then\":[{\"put\":{\"key\":\"k\",\"value\":\"a\",\"value\":\"b\"}}]}"))
                 .hasMessageContaining("\"value\" appears twice");
-        assertThatThrownBy(() -> JsonForm.parse("{\"then\":[")).hasMessageContaining("invalid JSON");
-        assertThatThrownBy(() -> JsonForm.parse("[".repeat(100_000))).hasMessageContaining("nested");
+        assertThatThrownBy(() -> TxnJsonParser.parse("{\"then\":[")).hasMessageContaining("invalid JSON");
+        assertThatThrownBy(() -> TxnJsonParser.parse("[".repeat(100_000))).hasMessageContaining("nested");
     }
 
     @Provide
@@ -251,8 +251,8 @@ class TransactionFormsTest {
     }
 
     @Property(tries = 1_000, seed = "18")
-    void whateverIsTypedIsTakenOrRefused(@ForAll("pieces") String typed) {
-        for (Function<String, Txn> form : List.<Function<String, Txn>>of(TextForm::parse, JsonForm::parse)) {
+    void anyInputIsParsedOrRejectedWithAMessage(@ForAll("pieces") String typed) {
+        for (Function<String, Txn> form : List.<Function<String, Txn>>of(TxnTextParser::parse, TxnJsonParser::parse)) {
             try {
                 assertThat(form.apply(typed)).isNotNull();
             } catch (IllegalArgumentException e) {

@@ -13,10 +13,10 @@ import java.util.Set;
  * to run if all comparisons are true, and the operations to run otherwise. The headings {@code if}, {@code then} and
  * {@code else} may replace the blank lines. Lines that start with {@code #} are comments.
  */
-final class TextForm {
+final class TxnTextParser {
     private static final Set<String> OPERATIONS = Set.of("put", "get", "del");
 
-    private TextForm() {}
+    private TxnTextParser() {}
 
     /** Parses a transaction. An error names the invalid line. */
     static Txn parse(String text) {
@@ -78,33 +78,33 @@ final class TextForm {
     }
 
     private static Compare compare(String line) {
-        List<Words.Word> words = Words.of(line, true);
-        if (!words.isEmpty() && OPERATIONS.contains(words.get(0).string())) {
+        List<Tokenizer.Token> tokens = Tokenizer.tokenize(line, true);
+        if (!tokens.isEmpty() && OPERATIONS.contains(tokens.get(0).string())) {
             throw new IllegalArgumentException(
                     "not a comparison such as mod(\"KEY\") = 17 (expected: comparisons, a blank line,"
                             + " then operations; start with the blank line if there are no comparisons)");
         }
-        return CompareLine.parse(words);
+        return ComparisonParser.parse(tokens);
     }
 
     private static TxnOp operation(String line) {
-        List<Words.Word> words = Words.of(line, false);
+        List<Tokenizer.Token> tokens = Tokenizer.tokenize(line, false);
         List<ByteString> parameters = new ArrayList<>();
-        Options options = new Options();
-        for (int i = 1; i < words.size(); i++) {
-            Words.Word word = words.get(i);
-            boolean option = !word.quoted() && word.string().startsWith("--");
+        OperationOptions options = new OperationOptions();
+        for (int i = 1; i < tokens.size(); i++) {
+            Tokenizer.Token token = tokens.get(i);
+            boolean option = !token.quoted() && token.string().startsWith("--");
             if (!option) {
-                parameters.add(word.text());
-            } else if (options.takesValue(word.string()) && word.string().indexOf('=') < 0) {
-                if (i + 1 == words.size()) {
-                    throw new IllegalArgumentException(word.string() + ": missing value (expected: a number)");
+                parameters.add(token.text());
+            } else if (options.takesValue(token.string()) && token.string().indexOf('=') < 0) {
+                if (i + 1 == tokens.size()) {
+                    throw new IllegalArgumentException(token.string() + ": missing value (expected: a number)");
                 }
-                options.add(word.string(), words.get(++i).string());
+                options.add(token.string(), tokens.get(++i).string());
             } else {
-                options.add(word.string(), "");
+                options.add(token.string(), "");
             }
         }
-        return Operations.of(words.get(0).string(), parameters, options);
+        return Operations.of(tokens.get(0).string(), parameters, options);
     }
 }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Splits a line of a transaction into tokens: words, quoted strings and punctuation. */
-final class Words {
-    private static final String MARKS = "()=!<>,";
+final class Tokenizer {
+    private static final String PUNCTUATION = "()=!<>,";
 
-    private Words() {}
+    private Tokenizer() {}
 
     /**
      * One token.
@@ -17,7 +17,7 @@ final class Words {
      * @param text the token's content, with escapes decoded
      * @param quoted whether the token was quoted, in which case it is never punctuation, a keyword or an option
      */
-    record Word(ByteString text, boolean quoted) {
+    record Token(ByteString text, boolean quoted) {
         boolean is(String plain) {
             return !quoted && text.equals(ByteString.copyFromUtf8(plain));
         }
@@ -30,42 +30,42 @@ final class Words {
     /**
      * Splits a line.
      *
-     * @param marks whether the characters {@code ()=!<>,} are separate tokens, as in a comparison
+     * @param splitPunctuation whether the characters {@code ()=!<>,} are separate tokens, as in a comparison
      */
-    static List<Word> of(String line, boolean marks) {
-        List<Word> words = new ArrayList<>();
+    static List<Token> tokenize(String line, boolean splitPunctuation) {
+        List<Token> tokens = new ArrayList<>();
         int at = 0;
         while (at < line.length()) {
             char c = line.charAt(at);
             if (c == ' ' || c == '\t') {
                 at++;
             } else if (c == '"' || c == '\'') {
-                at = quoted(line, at, words);
-            } else if (marks && MARKS.indexOf(c) >= 0) {
+                at = quoted(line, at, tokens);
+            } else if (splitPunctuation && PUNCTUATION.indexOf(c) >= 0) {
                 boolean two = at + 1 < line.length() && line.charAt(at + 1) == '=' && "=!<>".indexOf(c) >= 0;
-                words.add(plain(line.substring(at, at + (two ? 2 : 1))));
+                tokens.add(plain(line.substring(at, at + (two ? 2 : 1))));
                 at += two ? 2 : 1;
             } else {
                 int end = at;
-                while (end < line.length() && !ends(line.charAt(end), marks)) {
+                while (end < line.length() && !isDelimiter(line.charAt(end), splitPunctuation)) {
                     end++;
                 }
-                words.add(plain(line.substring(at, end)));
+                tokens.add(plain(line.substring(at, end)));
                 at = end;
             }
         }
-        return words;
+        return tokens;
     }
 
-    private static boolean ends(char c, boolean marks) {
-        return c == ' ' || c == '\t' || c == '"' || c == '\'' || (marks && MARKS.indexOf(c) >= 0);
+    private static boolean isDelimiter(char c, boolean splitPunctuation) {
+        return c == ' ' || c == '\t' || c == '"' || c == '\'' || (splitPunctuation && PUNCTUATION.indexOf(c) >= 0);
     }
 
-    private static Word plain(String text) {
-        return new Word(ByteString.copyFromUtf8(text), false);
+    private static Token plain(String text) {
+        return new Token(ByteString.copyFromUtf8(text), false);
     }
 
-    private static int quoted(String line, int start, List<Word> words) {
+    private static int quoted(String line, int start, List<Token> tokens) {
         char quote = line.charAt(start);
         ByteString.Output bytes = ByteString.newOutput();
         int at = start + 1;
@@ -82,7 +82,7 @@ final class Words {
         if (at >= line.length()) {
             throw new IllegalArgumentException("the quote at column " + (start + 1) + " is not closed");
         }
-        words.add(new Word(bytes.toByteString(), true));
+        tokens.add(new Token(bytes.toByteString(), true));
         return at + 1;
     }
 

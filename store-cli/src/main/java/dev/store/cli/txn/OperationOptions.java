@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The options of one transaction operation. It tracks which ones were read, so that an unknown option is reported. */
-final class Options {
+final class OperationOptions {
     private final Map<String, String> given = new LinkedHashMap<>();
 
     boolean takesValue(String option) {

@@ -8,49 +8,49 @@ import java.util.List;
 /**
  * Parses one comparison, such as {@code mod("key") > 5}, {@code value("a/", prefix) = "x"} or {@code exists("key")}.
  */
-final class CompareLine {
+final class ComparisonParser {
     private static final String FIELDS = "value, version, create, mod, lease, exists or missing";
 
-    private CompareLine() {}
+    private ComparisonParser() {}
 
-    static Compare parse(List<Words.Word> words) {
+    static Compare parse(List<Tokenizer.Token> tokens) {
         int at = 0;
-        String field = word(words, at++, "one of " + FIELDS).string();
-        expect(words, at++, "(");
-        ByteString key = word(words, at++, "a key").text();
+        String field = tokenAt(tokens, at++, "one of " + FIELDS).string();
+        expect(tokens, at++, "(");
+        ByteString key = tokenAt(tokens, at++, "a key").text();
         boolean prefix = false;
-        if (at < words.size() && words.get(at).is(",")) {
+        if (at < tokens.size() && tokens.get(at).is(",")) {
             at++;
         }
-        if (at < words.size() && words.get(at).is("prefix")) {
+        if (at < tokens.size() && tokens.get(at).is("prefix")) {
             prefix = true;
             at++;
         }
-        expect(words, at++, ")");
+        expect(tokens, at++, ")");
         Compare.Builder compare = Compare.newBuilder();
         KeySelector.Builder keys = KeySelector.newBuilder();
         compare.setKeys(prefix ? keys.setPrefix(key) : keys.setKey(key));
-        if (at == words.size() && (field.equals("exists") || field.equals("missing"))) {
+        if (at == tokens.size() && (field.equals("exists") || field.equals("missing"))) {
             return compare.setOperator(Compare.Operator.OPERATOR_EQUAL)
                     .setExists(field.equals("exists"))
                     .build();
         }
-        compare.setOperator(operator(word(words, at++, "an operator").string()));
-        target(compare, field, word(words, at++, "a value to compare with"));
-        if (at < words.size()) {
+        compare.setOperator(operator(tokenAt(tokens, at++, "an operator").string()));
+        target(compare, field, tokenAt(tokens, at++, "a value to compare with"));
+        if (at < tokens.size()) {
             throw new IllegalArgumentException(
-                    "\"" + words.get(at).string() + "\" after the comparison (expected: end of line)");
+                    "\"" + tokens.get(at).string() + "\" after the comparison (expected: end of line)");
         }
         return compare.build();
     }
 
-    static void target(Compare.Builder compare, String field, Words.Word right) {
+    static void target(Compare.Builder compare, String field, Tokenizer.Token right) {
         switch (field) {
             case "value", "val" -> compare.setValue(right.text());
-            case "version", "ver" -> compare.setVersion(Options.parse(field, right.string()));
-            case "create", "c", "create_revision" -> compare.setCreateRevision(Options.parse(field, right.string()));
-            case "mod", "m", "mod_revision" -> compare.setModRevision(Options.parse(field, right.string()));
-            case "lease", "lease_id" -> compare.setLeaseId(Options.parse(field, right.string()));
+            case "version", "ver" -> compare.setVersion(OperationOptions.parse(field, right.string()));
+            case "create", "c", "create_revision" -> compare.setCreateRevision(OperationOptions.parse(field, right.string()));
+            case "mod", "m", "mod_revision" -> compare.setModRevision(OperationOptions.parse(field, right.string()));
+            case "lease", "lease_id" -> compare.setLeaseId(OperationOptions.parse(field, right.string()));
             case "exists" -> {
                 String text = right.string();
                 if (!text.equals("true") && !text.equals("false")) {
@@ -75,16 +75,16 @@ final class CompareLine {
         };
     }
 
-    private static Words.Word word(List<Words.Word> words, int at, String expected) {
-        if (at >= words.size()) {
+    private static Tokenizer.Token tokenAt(List<Tokenizer.Token> tokens, int at, String expected) {
+        if (at >= tokens.size()) {
             throw new IllegalArgumentException("unexpected end of line (expected: " + expected + ")");
         }
-        return words.get(at);
+        return tokens.get(at);
     }
 
-    private static void expect(List<Words.Word> words, int at, String mark) {
-        if (!word(words, at, mark).is(mark)) {
-            throw new IllegalArgumentException("\"" + words.get(at).string() + "\" (expected: " + mark + ")");
+    private static void expect(List<Tokenizer.Token> tokens, int at, String mark) {
+        if (!tokenAt(tokens, at, mark).is(mark)) {
+            throw new IllegalArgumentException("\"" + tokens.get(at).string() + "\" (expected: " + mark + ")");
         }
     }
 }

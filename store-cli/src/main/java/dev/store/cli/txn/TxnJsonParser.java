@@ -27,52 +27,52 @@ import dev.store.api.v1.TxnOp;
  * use {@code "prefix"}, or {@code "start"} and {@code "end"}, instead of {@code "key"}. The operation {@code "txn"}
  * nests a transaction.
  */
-final class JsonForm {
-    private JsonForm() {}
+final class TxnJsonParser {
+    private TxnJsonParser() {}
 
     /** Parses a transaction. An error names the invalid field. */
     static Txn parse(String text) {
-        return txn(new Fields("transaction", JsonTree.parse(text)), 1);
+        return txn(new JsonFields("transaction", JsonTree.parse(text)), 1);
     }
 
-    private static Txn txn(Fields fields, int depth) {
+    private static Txn txn(JsonFields fields, int depth) {
         if (depth > Limits.TXN_DEPTH) {
             throw new IllegalArgumentException(
                     fields.path() + ": nested " + depth + " deep (expected: at most " + Limits.TXN_DEPTH + ")");
         }
         Txn.Builder txn = Txn.newBuilder();
-        for (Fields compare : fields.list("compare")) {
+        for (JsonFields compare : fields.list("compare")) {
             txn.addCompares(compare(compare));
         }
-        for (Fields operation : fields.list("then")) {
+        for (JsonFields operation : fields.list("then")) {
             txn.addThen(operation(operation, depth));
         }
-        for (Fields operation : fields.list("else")) {
+        for (JsonFields operation : fields.list("else")) {
             txn.addOtherwise(operation(operation, depth));
         }
         fields.requireAllKnown();
         return txn.build();
     }
 
-    private static Compare compare(Fields fields) {
+    private static Compare compare(JsonFields fields) {
         Compare.Builder compare = Compare.newBuilder().setKeys(keys(fields));
         String field = fields.string("field", "");
-        compare.setOperator(CompareLine.operator(fields.string("op", "=")));
+        compare.setOperator(ComparisonParser.operator(fields.string("op", "=")));
         ByteString value = fields.bytes("value");
         if (value == null) {
             throw new IllegalArgumentException(fields.path() + ".value: missing (expected: a value to compare with)");
         }
-        CompareLine.target(compare, field, new Words.Word(value, true));
+        ComparisonParser.target(compare, field, new Tokenizer.Token(value, true));
         fields.requireAllKnown();
         return compare.build();
     }
 
-    private static TxnOp operation(Fields fields, int depth) {
+    private static TxnOp operation(JsonFields fields, int depth) {
         TxnOp.Builder operation = TxnOp.newBuilder();
-        Fields put = fields.object("put");
-        Fields get = fields.object("get");
-        Fields del = fields.object("del");
-        Fields txn = fields.object("txn");
+        JsonFields put = fields.object("put");
+        JsonFields get = fields.object("get");
+        JsonFields del = fields.object("del");
+        JsonFields txn = fields.object("txn");
         if (put != null) {
             operation.setPut(put(put));
         } else if (get != null) {
@@ -94,7 +94,7 @@ final class JsonForm {
         return operation.build();
     }
 
-    private static Put put(Fields fields) {
+    private static Put put(JsonFields fields) {
         ByteString key = fields.bytes("key");
         ByteString value = fields.bytes("value");
         Put put = Put.newBuilder()
@@ -112,7 +112,7 @@ final class JsonForm {
         return put;
     }
 
-    private static KeySelector keys(Fields fields) {
+    private static KeySelector keys(JsonFields fields) {
         ByteString key = fields.bytes("key");
         ByteString prefix = fields.bytes("prefix");
         ByteString start = fields.bytes("start");
@@ -134,7 +134,7 @@ final class JsonForm {
                 .build();
     }
 
-    /** Returns the array field with this name, or an empty array. Used only by {@link Fields}. */
+    /** Returns the array field with this name, or an empty array. Used only by {@link JsonFields}. */
     static JsonArray array(JsonObject object, String name, String path) {
         JsonElement element = object.get(name);
         if (element == null) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of a JSON object and tracks which ones were read, so that a misspelled field is reported. */
-final class Fields {
+final class JsonFields {
     private final String path;
     private final JsonObject object;
     private final Set<String> known = new HashSet<>();
@@ -22,7 +22,7 @@ final class Fields {
      *
      * @param path the object's location in the document, for error messages
      */
-    Fields(String path, JsonElement element) {
+    JsonFields(String path, JsonElement element) {
         if (!element.isJsonObject()) {
             throw new IllegalArgumentException(path + ": " + element + " (expected: an object)");
         }
@@ -34,20 +34,20 @@ final class Fields {
         return path;
     }
 
-    List<Fields> list(String name) {
+    List<JsonFields> list(String name) {
         known.add(name);
-        List<Fields> list = new ArrayList<>();
-        JsonArray array = JsonForm.array(object, name, path);
+        List<JsonFields> list = new ArrayList<>();
+        JsonArray array = TxnJsonParser.array(object, name, path);
         for (int i = 0; i < array.size(); i++) {
-            list.add(new Fields(path + "." + name + "[" + i + "]", array.get(i)));
+            list.add(new JsonFields(path + "." + name + "[" + i + "]", array.get(i)));
         }
         return list;
     }
 
     @Nullable
-    Fields object(String name) {
+    JsonFields object(String name) {
         JsonElement element = element(name);
-        return element == null ? null : new Fields(path + "." + name, element);
+        return element == null ? null : new JsonFields(path + "." + name, element);
     }
 
     String string(String name, String otherwise) {
@@ -56,7 +56,7 @@ final class Fields {
             return otherwise;
         }
         if (!element.isJsonPrimitive()) {
-            throw wrong(name, element, "a string");
+            throw invalid(name, element, "a string");
         }
         return element.getAsString();
     }
@@ -79,7 +79,7 @@ final class Fields {
             return false;
         }
         if (!element.isJsonPrimitive() || !element.getAsJsonPrimitive().isBoolean()) {
-            throw wrong(name, element, "true or false");
+            throw invalid(name, element, "true or false");
         }
         return element.getAsBoolean();
     }
@@ -103,7 +103,7 @@ final class Fields {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(string(name + "_base64", "")));
         } catch (IllegalArgumentException e) {
-            throw wrong(name + "_base64", coded, "base64");
+            throw invalid(name + "_base64", coded, "base64");
         }
     }
 
@@ -120,7 +120,7 @@ final class Fields {
         return object.get(name);
     }
 
-    private IllegalArgumentException wrong(String name, JsonElement element, String expected) {
+    private IllegalArgumentException invalid(String name, JsonElement element, String expected) {
         return new IllegalArgumentException(path + "." + name + ": " + element + " (expected: " + expected + ")");
     }
 }
