@@ -106,7 +106,7 @@ final class XdsBootstrap extends CallCommand {
             paramLabel = "FILE",
             order = 10,
             description = "The CAs that sign the certificates of other applications.")
-    String authorities = "";
+    String appCaFile = "";
 
     @Option(
             names = "--app-refresh",
@@ -159,7 +159,7 @@ final class XdsBootstrap extends CallCommand {
                 .addAllServices(services)
                 .setAppCertFile(ConnectionConfig.absolute(certificate))
                 .setAppKeyFile(ConnectionConfig.absolute(key))
-                .setAppCaFile(ConnectionConfig.absolute(authorities))
+                .setAppCaFile(ConnectionConfig.absolute(appCaFile))
                 .setRefreshMs(Durations.parseMillis("--app-refresh", refresh))
                 .setServes(serves)
                 .putAllLabels(labels)

@@ -70,7 +70,7 @@ final class XdsClients extends CallCommand {
     private static String state(XdsClient client) {
         String refusals = client.getKindsList().stream()
                 .filter(kind -> !kind.getRefusal().isEmpty())
-                .map(kind -> kind.getKind() + " refused: " + culprits(kind) + kind.getRefusal())
+                .map(kind -> kind.getKind() + " refused: " + rejectedResources(kind) + kind.getRefusal())
                 .collect(Collectors.joining("; "));
         if (!refusals.isEmpty()) {
             return refusals;
@@ -80,7 +80,7 @@ final class XdsClients extends CallCommand {
         return waits ? "sent" : "synced";
     }
 
-    private static String culprits(XdsClientKind kind) {
+    private static String rejectedResources(XdsClientKind kind) {
         return kind.getRejectedCount() == 0 ? "" : String.join(" and ", kind.getRejectedList()) + ": ";
     }
 

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the {@code store xds} commands against a scripted member. */
 class XdsCommandsTest {
-    private final List<XdsBootstrapRequest> asked = new ArrayList<>();
+    private final List<XdsBootstrapRequest> bootstrapRequests = new ArrayList<>();
     private ScriptedMember member;
 
     @BeforeEach
-    void answer() throws IOException {
+    void startMember() throws IOException {
         XdsClientKind taken = XdsClientKind.newBuilder()
                 .setKind("clusters")
                 .setResources(2)
@@ -44,7 +44,7 @@ class XdsCommandsTest {
         member = ScriptedMember.start(
                 ScriptedMember.unary(XdsGrpc.getListClientsMethod(), request -> clients),
                 ScriptedMember.unary(XdsGrpc.getBootstrapMethod(), request -> {
-                    asked.add(request);
+                    bootstrapRequests.add(request);
                     return XdsBootstrapResponse.newBuilder().setText("{}\n").build();
                 }),
                 ScriptedMember.unary(XdsGrpc.getDumpMethod(), request -> page(request.getAfterName())));
@@ -69,7 +69,7 @@ class XdsCommandsTest {
     }
 
     @Test
-    void theListSaysWhoIsInStepAndWhyOthersAreNot() {
+    void clientsShowsAcksAndNackReasons() {
         CommandRun run = run("xds", "clients");
 
         assertThat(run.out().lines().toList().get(1)).contains("a", "n1", "synced");
@@ -78,7 +78,7 @@ class XdsCommandsTest {
     }
 
     @Test
-    void aDumpGoesOnToTheLastPage() {
+    void dumpReadsAllPages() {
         assertThat(run("xds", "dump", "a").out()).isEqualTo("{\"name\":\"one\"}\n{\"name\":\"two\"}\n");
     }
 
@@ -87,7 +87,7 @@ class XdsCommandsTest {
         assertThat(run("xds", "bootstrap", "--for", "envoy", "--node", "edge", "--service", "shop")
                         .out())
                 .isEqualTo("{}\n");
-        assertThat(asked).singleElement().satisfies(request -> {
+        assertThat(bootstrapRequests).singleElement().satisfies(request -> {
             assertThat(request.getType()).isEqualTo(XdsClientType.XDS_CLIENT_TYPE_ENVOY);
             assertThat(request.getNode()).isEqualTo("edge");
             assertThat(request.getServicesList()).containsExactly("shop");
@@ -95,12 +95,12 @@ class XdsCommandsTest {
     }
 
     @Test
-    void whoTheFileIsForMustBeSaid() {
+    void bootstrapRequiresTheClientType() {
         assertThat(run("xds", "bootstrap").err()).contains("--for");
     }
 
     @Test
-    void aUserWithATokenIsToldThatTheFileHasNone() {
+    void bootstrapWarnsThatTheFileHoldsNoToken() {
         assertThat(run("xds", "bootstrap", "--for", "envoy", "--token", "secret")
                         .err())
                 .contains("store cert client USER");
