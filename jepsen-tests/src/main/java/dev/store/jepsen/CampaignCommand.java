@@ -26,7 +26,7 @@ final class CampaignCommand implements Callable<Integer> {
     private static final int DEFAULT_SECONDS = 60;
 
     @Mixin
-    private CellOptions options = new CellOptions();
+    private RunOptions options = new RunOptions();
 
     @Option(names = "--workload", paramLabel = "NAME", description = "The workload: register, set, …")
     private @Nullable String workload;
@@ -49,18 +49,18 @@ final class CampaignCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CampaignPlan plan = resume == null ? plan() : resumed(resume);
-        Path folder = resume == null
-                ? options.folder("campaign-" + plan.workload().word() + "-"
+        Path directory = resume == null
+                ? options.directory("campaign-" + plan.workload().word() + "-"
                         + plan.faults().word())
                 : resume;
         if (resume == null) {
-            plan.keep(folder);
+            plan.keep(directory);
         }
         Runner runner = new Runner(System.out, !plan.loopback(), Tampering.NONE);
         runner.prepare();
         Campaign campaign = new Campaign(plan);
         Series series = new Series(
-                folder,
+                directory,
                 (cells, places) -> runner.run(cells, places).stream()
                         .map(Outcome::toRecord)
                         .toList(),
@@ -82,7 +82,7 @@ final class CampaignCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--bites: " + bites + " of " + fault + " (expected: at least 1, with a fault other than none)");
         }
-        CellOptions.requirePossible(WorkloadKind.of(workload), faults);
+        RunOptions.requirePossible(WorkloadKind.of(workload), faults);
         int time = seconds == null ? DEFAULT_SECONDS : seconds;
         Cell first = options.cell(WorkloadKind.of(workload), faults, time, options.seed());
         return new CampaignPlan(
@@ -97,8 +97,8 @@ final class CampaignCommand implements Callable<Integer> {
                 first.tls());
     }
 
-    private CampaignPlan resumed(Path folder) {
-        CampaignPlan plan = CampaignPlan.of(folder);
+    private CampaignPlan resumed(Path directory) {
+        CampaignPlan plan = CampaignPlan.of(directory);
         Plans.same("--workload", workload, plan.workload().word());
         Plans.same("--fault", fault, plan.faults().word());
         Plans.same("--bites", bites, plan.bites());

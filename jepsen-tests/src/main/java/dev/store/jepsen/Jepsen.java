@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
         })
 public final class Jepsen {
     private static final int USAGE = 2;
-    private static final int RIG = 4;
+    private static final int HARNESS_FAILED = 4;
 
     private Jepsen() {}
 
@@ -44,7 +44,7 @@ public final class Jepsen {
             if (!(failure instanceof RigException)) {
                 failure.printStackTrace(line.getErr());
             }
-            return RIG;
+            return HARNESS_FAILED;
         });
         System.exit(command.execute(args));
     }

@@ -32,7 +32,7 @@ final class MatrixCommand implements Callable<Integer> {
     private static final Duration FOR_EVER = Duration.ofDays(365);
 
     @Mixin
-    private CellOptions options = new CellOptions();
+    private RunOptions options = new RunOptions();
 
     @Option(
             names = "--tier",
@@ -84,15 +84,15 @@ final class MatrixCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--minutes: " + minutes + " (expected: at least 1)");
         }
         MatrixPlan plan = resume == null ? plan() : resumed(resume);
-        Path folder = resume == null ? options.folder("matrix") : resume;
+        Path directory = resume == null ? options.directory("matrix") : resume;
         if (resume == null) {
-            plan.keep(folder);
+            plan.keep(directory);
         }
         Runner runner = new Runner(System.out, !plan.loopback(), Tampering.NONE);
         runner.prepare();
         String build = Distribution.find().build();
         Series series = new Series(
-                folder,
+                directory,
                 (cells, places) -> runner.run(cells, places).stream()
                         .map(Outcome::toRecord)
                         .toList(),
@@ -104,7 +104,7 @@ final class MatrixCommand implements Callable<Integer> {
         if (left == 0) {
             return exitCode;
         }
-        System.out.println(left + " of " + plan.cells().size() + " runs remain; continue with --resume " + folder);
+        System.out.println(left + " of " + plan.cells().size() + " runs remain; continue with --resume " + directory);
         return exitCode == 0 ? Outcome.Status.INVALID_RUN.exitCode() : exitCode;
     }
 
@@ -135,8 +135,8 @@ final class MatrixCommand implements Callable<Integer> {
                 word(chosen), pattern.pattern(), time, options.nodes(), seed, !options.namespaces(), cells, together);
     }
 
-    private MatrixPlan resumed(Path folder) {
-        MatrixPlan plan = MatrixPlan.of(folder);
+    private MatrixPlan resumed(Path directory) {
+        MatrixPlan plan = MatrixPlan.of(directory);
         Plans.same("--tier", tier == null ? null : word(tier), plan.tier());
         Plans.same("--only", only == null ? null : only.pattern(), plan.only());
         Plans.same("--time", seconds, plan.seconds());

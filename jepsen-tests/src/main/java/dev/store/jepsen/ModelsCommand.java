@@ -46,9 +46,9 @@ final class ModelsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path folder =
+        Path directory =
                 output == null ? Path.of(System.getProperty("store.home", "."), "target", "jepsen", "models") : output;
-        return new Models(folder, List.of())
+        return new Models(directory, List.of())
                         .play(only, seed == null ? Models.GO_ON : seed, minutes * SECONDS_A_MINUTE, null)
                 ? 0
                 : 1;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
                 + " unless it exists.")
 final class PrepareCommand implements Callable<Integer> {
     @Mixin
-    private CellOptions options = new CellOptions();
+    private RunOptions options = new RunOptions();
 
     @Override
     public Integer call() {

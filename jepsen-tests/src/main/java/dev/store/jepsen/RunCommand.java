@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         description = "Start a cluster, run a workload while injecting faults, and check the history.")
 final class RunCommand implements Callable<Integer> {
     @Mixin
-    private CellOptions options = new CellOptions();
+    private RunOptions options = new RunOptions();
 
     @Option(
             names = "--workload",
@@ -50,21 +50,21 @@ final class RunCommand implements Callable<Integer> {
                 .distinct()
                 .map(workload -> options.cell(workload, faults, seconds, seed))
                 .toList();
-        cells.forEach(cell -> CellOptions.requirePossible(cell.workload(), faults));
+        cells.forEach(cell -> RunOptions.requirePossible(cell.workload(), faults));
         Runner runner = new Runner(System.out, options.namespaces(), Tampering.NONE);
         runner.prepare();
-        Path folder = options.folder(cells.get(0).name());
+        Path directory = options.directory(cells.get(0).name());
         // A single workload writes to the directory itself. Several workloads each get a subdirectory.
-        List<Outcome> outcomes = runner.run(cells, cell -> cells.size() == 1 ? folder : folder.resolve(cell.name()));
+        List<Outcome> outcomes = runner.run(cells, cell -> cells.size() == 1 ? directory : directory.resolve(cell.name()));
         System.out.println(Page.write(
                 outcomes.stream()
                         .map(outcome -> Page.Section.of(
                                 outcome.toRecord(),
                                 cells.size() == 1
-                                        ? folder
-                                        : folder.resolve(outcome.cell().name())))
+                                        ? directory
+                                        : directory.resolve(outcome.cell().name())))
                         .toList(),
-                folder));
+                directory));
         return Outcome.Status.of(outcomes.stream().map(Outcome::status).toList())
                 .exitCode();
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = "Seed known bugs into the product, one at a time, and check that each is detected.")
 final class SeededBugsCommand implements Callable<Integer> {
     @Mixin
-    private CellOptions options = new CellOptions();
+    private RunOptions options = new RunOptions();
 
     @Option(
             names = "--only",
@@ -44,7 +44,7 @@ final class SeededBugsCommand implements Callable<Integer> {
     public Integer call() {
         new Runner(System.out, options.namespaces(), Tampering.NONE).prepare();
         List<SeededBugs.Catch> catches = new SeededBugs(System.out, options.namespaces(), seconds, attempts)
-                .run(only, options.seed(), options.folder("seeded-bugs"));
+                .run(only, options.seed(), options.directory("seeded-bugs"));
         long caught = catches.stream().filter(SeededBugs.Catch::caught).count();
         System.out.println();
         catches.forEach(System.out::println);

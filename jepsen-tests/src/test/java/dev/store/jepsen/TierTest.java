@@ -37,7 +37,7 @@ class TierTest {
     }
 
     @Test
-    void everyCellOfEveryTierCanBeJudged() {
+    void everyCellOfEveryTierCanBeChecked() {
         for (Tier tier : Tier.values()) {
             assertThat(tier.pairs()).as(tier.name()).isNotEmpty().allMatch(pair -> pair.workload()
                     .suits(pair.faults()));

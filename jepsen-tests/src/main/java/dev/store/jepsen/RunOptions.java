@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The command-line options that all commands which start clusters share. */
-final class CellOptions {
+final class RunOptions {
     private static final int DEFAULT_NODES = 3;
 
     @Option(names = "--nodes", paramLabel = "N", description = "The cluster size: 3 or 5. Default: 3.")
@@ -115,7 +115,7 @@ final class CellOptions {
     }
 
     /** A timestamped output directory. */
-    Path folder(String name) {
+    Path directory(String name) {
         Path root = output == null ? Path.of(System.getProperty("store.home", "."), "target", "jepsen") : output;
         return root.resolve(
                 DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now(ZoneId.systemDefault())) + "-"
