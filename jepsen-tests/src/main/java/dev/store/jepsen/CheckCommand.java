@@ -1,6 +1,6 @@
 package dev.store.jepsen;
 
-import dev.store.jepsen.check.Verdict;
+import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.run.Judge;
 import dev.store.jepsen.run.Outcome;

@@ -1,6 +1,6 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.check.Restores;
+import dev.store.jepsen.checker.Restores;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.RigException;

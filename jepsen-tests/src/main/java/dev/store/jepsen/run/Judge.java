@@ -1,21 +1,21 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.check.BankChecker;
-import dev.store.jepsen.check.ElectionChecker;
-import dev.store.jepsen.check.ExactlyOnceChecker;
-import dev.store.jepsen.check.FencingChecker;
-import dev.store.jepsen.check.Histories;
-import dev.store.jepsen.check.HoldersChecker;
-import dev.store.jepsen.check.LeaseChecker;
-import dev.store.jepsen.check.ListAppendChecker;
-import dev.store.jepsen.check.LivingOwnersChecker;
-import dev.store.jepsen.check.MajoritySyncChecker;
-import dev.store.jepsen.check.OneMeaningChecker;
-import dev.store.jepsen.check.Restores;
-import dev.store.jepsen.check.RightsChecker;
-import dev.store.jepsen.check.SetFullChecker;
-import dev.store.jepsen.check.Verdict;
-import dev.store.jepsen.check.VersionsChecker;
+import dev.store.jepsen.checker.AuthorizationChecker;
+import dev.store.jepsen.checker.BankChecker;
+import dev.store.jepsen.checker.ElectionChecker;
+import dev.store.jepsen.checker.ExactlyOnceChecker;
+import dev.store.jepsen.checker.FencingChecker;
+import dev.store.jepsen.checker.Histories;
+import dev.store.jepsen.checker.LeaseChecker;
+import dev.store.jepsen.checker.ListAppendChecker;
+import dev.store.jepsen.checker.LockRetentionChecker;
+import dev.store.jepsen.checker.MajoritySyncChecker;
+import dev.store.jepsen.checker.MutualExclusionChecker;
+import dev.store.jepsen.checker.NumberReuseChecker;
+import dev.store.jepsen.checker.Restores;
+import dev.store.jepsen.checker.SetFullChecker;
+import dev.store.jepsen.checker.Verdict;
+import dev.store.jepsen.checker.VersionsChecker;
 import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.OpType;
@@ -54,8 +54,8 @@ public final class Judge {
                     case SET -> sets(calls);
                     case APPLICATION -> {
                         List<Verdict> all = new ArrayList<>(sets(calls));
-                        all.add(OneMeaningChecker.check(calls));
-                        all.add(LivingOwnersChecker.check(calls));
+                        all.add(NumberReuseChecker.check(calls));
+                        all.add(LockRetentionChecker.check(calls));
                         yield all;
                     }
                     case APPEND -> List.of(new ListAppendChecker().check(calls));
@@ -64,14 +64,14 @@ public final class Judge {
                     case LOCK ->
                         List.of(
                                 new FencingChecker().check(calls, Histories.timeline(history)),
-                                new HoldersChecker(1).check(calls));
+                                new MutualExclusionChecker(1).check(calls));
                     case SEMAPHORE ->
                         List.of(
                                 new FencingChecker().check(calls, Histories.timeline(history)),
-                                new HoldersChecker(PERMITS).check(calls));
-                    case ELECTION -> List.of(new HoldersChecker(1).check(calls), new ElectionChecker().check(calls));
+                                new MutualExclusionChecker(PERMITS).check(calls));
+                    case ELECTION -> List.of(new MutualExclusionChecker(1).check(calls), new ElectionChecker().check(calls));
                     case CONFIG -> List.of(new VersionsChecker().check(calls));
-                    case ACCESS -> List.of(new RightsChecker(AccessWorkload.ALLOW, AccessWorkload.WRITE).check(calls));
+                    case ACCESS -> List.of(new AuthorizationChecker(AccessWorkload.ALLOW, AccessWorkload.WRITE).check(calls));
                     case ONCE ->
                         List.of(new ExactlyOnceChecker().check(history.calls("once"), Histories.timeline(history)));
                 });

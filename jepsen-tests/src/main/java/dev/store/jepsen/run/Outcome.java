@@ -1,6 +1,6 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.check.Verdict;
+import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.report.Figures;
 import dev.store.jepsen.report.RunRecord;
 import java.util.Collection;

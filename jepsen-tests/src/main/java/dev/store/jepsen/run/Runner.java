@@ -1,7 +1,7 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.check.MajoritySyncChecker;
-import dev.store.jepsen.check.Verdict;
+import dev.store.jepsen.checker.MajoritySyncChecker;
+import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.Encryption;

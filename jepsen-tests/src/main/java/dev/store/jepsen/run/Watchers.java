@@ -1,6 +1,6 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.check.SightingText;
+import dev.store.jepsen.checker.HistoryValues;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.Recorder;
@@ -70,7 +70,7 @@ final class Watchers implements AutoCloseable {
             watcher.record(worker, until);
         }
         worker.invoke("timeline", null, Map.of());
-        worker.ok(SightingText.writeChanges(all.get(0).changes()), Map.of("until", until));
+        worker.ok(HistoryValues.writeChanges(all.get(0).changes()), Map.of("until", until));
     }
 
     @Override

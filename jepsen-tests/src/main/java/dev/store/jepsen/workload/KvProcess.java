@@ -21,7 +21,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
-import dev.store.jepsen.check.Register;
+import dev.store.jepsen.checker.RegisterModel;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.Recorder;
@@ -93,7 +93,7 @@ public final class KvProcess {
             TxnResponse response = node.client().kv(deadline).txn(request);
             long revision = response.getHeader().getRevision();
             if (!response.getResult().getSucceeded()) {
-                worker.fail(Register.MISMATCH, facts(node, revision));
+                worker.fail(RegisterModel.MISMATCH, facts(node, revision));
                 return Optional.empty();
             }
             return ok(revision, node, null);

@@ -7,7 +7,7 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResponse;
-import dev.store.jepsen.check.MajoritySyncChecker;
+import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
 import dev.store.jepsen.cluster.Shim;

@@ -9,10 +9,10 @@ import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchProgressRequest;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
-import dev.store.jepsen.check.Change;
-import dev.store.jepsen.check.Sighting;
-import dev.store.jepsen.check.SightingText;
-import dev.store.jepsen.check.Timeline;
+import dev.store.jepsen.checker.Change;
+import dev.store.jepsen.checker.HistoryValues;
+import dev.store.jepsen.checker.Timeline;
+import dev.store.jepsen.checker.WatchMessage;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.RigException;
@@ -43,7 +43,7 @@ public final class WatchProcess implements AutoCloseable {
     private final String name;
     private final String prefix;
     private final Supplier<Node> where;
-    private final List<Sighting> sightings = new ArrayList<>();
+    private final List<WatchMessage> sightings = new ArrayList<>();
     private @Nullable StreamObserver<WatchRequest> requests;
     private volatile Duration stall = Duration.ZERO;
     private @Nullable String ended;
@@ -81,15 +81,15 @@ public final class WatchProcess implements AutoCloseable {
     }
 
     /** The messages received so far. */
-    public synchronized List<Sighting> sightings() {
+    public synchronized List<WatchMessage> sightings() {
         return List.copyOf(sightings);
     }
 
     /** The changes received so far, in order of arrival. */
     public synchronized List<Change> changes() {
         List<Change> changes = new ArrayList<>();
-        for (Sighting sighting : sightings) {
-            if (sighting instanceof Sighting.Events events) {
+        for (WatchMessage sighting : sightings) {
+            if (sighting instanceof WatchMessage.Events events) {
                 changes.addAll(events.changes());
             }
         }
@@ -126,7 +126,7 @@ public final class WatchProcess implements AutoCloseable {
     /** Writes the received messages to a history, with the revision that the watcher must have reached. */
     public void record(Recorder.Worker worker, long until) {
         worker.invoke("watched", name, Map.of("key", prefix));
-        worker.ok(SightingText.write(sightings()), Map.of("until", until, "connections", (long) connections()));
+        worker.ok(HistoryValues.write(sightings()), Map.of("until", until, "connections", (long) connections()));
     }
 
     /**
@@ -218,13 +218,13 @@ public final class WatchProcess implements AutoCloseable {
         if (response.hasCanceled() && response.getCanceled().getCompactRevision() > 0) {
             next = response.getCanceled().getCompactRevision();
             seen = Math.max(seen, next - 1);
-            sightings.add(new Sighting.Compacted(next));
+            sightings.add(new WatchMessage.Compacted(next));
         } else if (response.hasCanceled()) {
             canceled(response.getCanceled());
         } else if (response.hasCreated()) {
-            sightings.add(new Sighting.Began(response.getCreated().getStartRevision()));
+            sightings.add(new WatchMessage.Created(response.getCreated().getStartRevision()));
         } else if (response.getProgress()) {
-            sightings.add(new Sighting.Progress(response.getRevision()));
+            sightings.add(new WatchMessage.Progress(response.getRevision()));
         } else if (response.getEventsCount() > 0) {
             List<Change> changes = new ArrayList<>();
             for (Event event : response.getEventsList()) {
@@ -234,7 +234,7 @@ public final class WatchProcess implements AutoCloseable {
                         event.getEntry().getKey().toStringUtf8(),
                         put ? event.getEntry().getValue().toStringUtf8() : null));
             }
-            sightings.add(new Sighting.Events(changes, response.getFragment()));
+            sightings.add(new WatchMessage.Events(changes, response.getFragment()));
         }
         if ((response.getProgress() || response.getEventsCount() > 0) && !response.getFragment()) {
             seen = Math.max(seen, response.getRevision());

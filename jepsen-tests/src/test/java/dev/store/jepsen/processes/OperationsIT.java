@@ -2,7 +2,7 @@ package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.check.Verdict;
+import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.MemberHashes;

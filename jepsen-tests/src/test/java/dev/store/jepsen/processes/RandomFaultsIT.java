@@ -2,10 +2,10 @@ package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.check.Histories;
-import dev.store.jepsen.check.Timeline;
-import dev.store.jepsen.check.Verdict;
-import dev.store.jepsen.check.WatchGuaranteesChecker;
+import dev.store.jepsen.checker.Histories;
+import dev.store.jepsen.checker.Timeline;
+import dev.store.jepsen.checker.Verdict;
+import dev.store.jepsen.checker.WatchGuaranteesChecker;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;

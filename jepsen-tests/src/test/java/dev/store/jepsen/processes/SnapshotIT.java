@@ -2,8 +2,8 @@ package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.check.Timeline;
-import dev.store.jepsen.check.WatchGuaranteesChecker;
+import dev.store.jepsen.checker.Timeline;
+import dev.store.jepsen.checker.WatchGuaranteesChecker;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;

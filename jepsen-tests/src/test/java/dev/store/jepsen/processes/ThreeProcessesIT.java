@@ -2,9 +2,9 @@ package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.check.RevisionOrderChecker;
-import dev.store.jepsen.check.Timeline;
-import dev.store.jepsen.check.WatchGuaranteesChecker;
+import dev.store.jepsen.checker.RevisionOrderChecker;
+import dev.store.jepsen.checker.Timeline;
+import dev.store.jepsen.checker.WatchGuaranteesChecker;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
@@ -158,7 +158,7 @@ class ThreeProcessesIT {
         // The deduplication table is replicated state, so the node that was down has it too.
         assertThat(client.again(leader, prefix + 39, "o39")).isPresent();
         Timeline timeline = WatchProcess.timeline(cluster.leader(), prefix, before + 1, revision(cluster));
-        assertThat(new dev.store.jepsen.check.ExactlyOnceChecker()
+        assertThat(new dev.store.jepsen.checker.ExactlyOnceChecker()
                         .check(recorder.history().calls("once"), timeline))
                 .matches(verdict -> verdict.valid());
     }

@@ -3,10 +3,10 @@ package dev.store.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.jepsen.check.Change;
-import dev.store.jepsen.check.Sighting;
-import dev.store.jepsen.check.SightingText;
-import dev.store.jepsen.check.Verdict;
+import dev.store.jepsen.checker.Change;
+import dev.store.jepsen.checker.HistoryValues;
+import dev.store.jepsen.checker.Verdict;
+import dev.store.jepsen.checker.WatchMessage;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.Recorder;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class JudgeTest {
         begin(WorkloadKind.REGISTER);
         worker.invoke("write", "1", Map.of("key", "register/k"));
         worker.ok(null, Map.of("revision", 2L));
-        end(List.of(new Change(2, "register/k", "1")), List.of(new Sighting.Began(1), new Sighting.Progress(2)));
+        end(List.of(new Change(2, "register/k", "1")), List.of(new WatchMessage.Created(1), new WatchMessage.Progress(2)));
         recorder.history().writeTo(folder);
 
         History kept = History.read(folder.resolve("history.edn"));
@@ -102,11 +102,11 @@ class JudgeTest {
         return recorder.history();
     }
 
-    private void end(List<Change> changes, List<Sighting> sightings) {
+    private void end(List<Change> changes, List<WatchMessage> sightings) {
         worker.invoke("watched", "w", Map.of("key", "register/"));
-        worker.ok(SightingText.write(sightings), Map.of("until", 2L));
+        worker.ok(HistoryValues.write(sightings), Map.of("until", 2L));
         worker.invoke("timeline", null, Map.of());
-        worker.ok(SightingText.writeChanges(changes), Map.of());
+        worker.ok(HistoryValues.writeChanges(changes), Map.of());
         worker.invoke("compare-members", null, Map.of());
         worker.ok(2L, Map.of());
     }

@@ -1,5 +1,0 @@
-/** The checkers. Each is a pure function of a recorded history, and verifies one guarantee. */
-@NullMarked
-package dev.store.jepsen.check;
-
-import org.jspecify.annotations.NullMarked;
