@@ -1,6 +1,6 @@
 package dev.store.jepsen;
 
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -41,7 +41,7 @@ public final class Jepsen {
             if (failure instanceof IllegalArgumentException) {
                 return USAGE;
             }
-            if (!(failure instanceof RigException)) {
+            if (!(failure instanceof HarnessException)) {
                 failure.printStackTrace(line.getErr());
             }
             return HARNESS_FAILED;

@@ -24,7 +24,7 @@ final class PrepareCommand implements Callable<Integer> {
         }
         PreparedState state =
                 PreparedState.of(PreparedState.root(), options.nodes(), size.keys(), size.stateBytes(), System.out);
-        System.out.println(state.mib() + " MiB in " + state.folder());
+        System.out.println(state.mib() + " MiB in " + state.directory());
         return 0;
     }
 }

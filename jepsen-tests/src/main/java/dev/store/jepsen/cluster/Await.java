@@ -12,7 +12,7 @@ public final class Await {
      * The timeout for events that take seconds on an idle machine. It is generous because it costs nothing when the
      * test passes, and an overloaded machine must not look like a bug.
      */
-    public static final Duration PATIENCE = Duration.ofMinutes(5);
+    public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -22,10 +22,10 @@ public final class Await {
      * Polls until the probe returns a value.
      *
      * @param what the awaited event, for the error message
-     * @param probe an exception from it means "not yet", except for a {@link RigException}, which aborts the wait
-     * @throws RigException at the deadline, with the probe's last exception as its cause
+     * @param probe an exception from it means "not yet", except for a {@link HarnessException}, which aborts the wait
+     * @throws HarnessException at the deadline, with the probe's last exception as its cause
      */
-    public static <T> T answer(Duration limit, String what, Supplier<Optional<T>> probe) {
+    public static <T> T value(Duration limit, String what, Supplier<Optional<T>> probe) {
         long deadline = System.nanoTime() + limit.toNanos();
         RuntimeException last = null;
         do {
@@ -35,22 +35,22 @@ public final class Await {
                     return found.get();
                 }
                 last = null;
-            } catch (RigException e) {
+            } catch (HarnessException e) {
                 throw e;
             } catch (RuntimeException e) {
                 last = e;
             }
             if (Thread.currentThread().isInterrupted()) {
-                throw new RigException("interrupted while waiting for " + what, last);
+                throw new HarnessException("interrupted while waiting for " + what, last);
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         } while (System.nanoTime() < deadline);
-        throw new RigException(
+        throw new HarnessException(
                 "waiting for " + what + " timed out after " + limit + (last == null ? "" : ": " + last), last);
     }
 
     /** Sleeps for a fixed time, such as the duration of a fault or the interval between requests. */
-    public static void pass(Duration time) {
+    public static void sleep(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
             if (Thread.currentThread().isInterrupted()) {
@@ -62,6 +62,6 @@ public final class Await {
 
     /** Polls until the probe returns true. */
     public static void until(Duration limit, String what, Supplier<Boolean> probe) {
-        answer(limit, what, () -> probe.get() ? Optional.of(true) : Optional.empty());
+        value(limit, what, () -> probe.get() ? Optional.of(true) : Optional.empty());
     }
 }

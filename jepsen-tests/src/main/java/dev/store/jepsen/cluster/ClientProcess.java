@@ -23,13 +23,13 @@ public final class ClientProcess implements AutoCloseable {
 
     /** Starts the command with these arguments and the cluster's endpoints. Returns immediately. */
     public static ClientProcess start(Cluster cluster, String... arguments) {
-        Path folder;
+        Path directory;
         try {
-            folder = Files.createTempDirectory(cluster.folder(), "client-");
+            directory = Files.createTempDirectory(cluster.directory(), "client-");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a directory in " + cluster.folder(), e);
+            throw new UncheckedIOException("cannot create a directory in " + cluster.directory(), e);
         }
-        StoreCommand command = cluster.command(folder);
+        StoreCommand command = cluster.command(directory);
         File output = command.newOutput();
         return new ClientProcess(command.start(output, arguments), output, "store " + String.join(" ", arguments));
     }
@@ -45,18 +45,18 @@ public final class ClientProcess implements AutoCloseable {
     /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.destroyForcibly();
-        Await.until(Await.PATIENCE, "the exit of " + this, () -> !process.isAlive());
+        Await.until(Await.TIMEOUT, "the exit of " + this, () -> !process.isAlive());
     }
 
     /** Sends SIGSTOP and waits until all threads have stopped. */
     public void pause() {
-        Spawner.signal(pid(), "STOP");
-        Await.until(Await.PATIENCE, "all threads of " + this + " to stop", () -> Spawner.isStopped(pid()));
+        ChildProcesses.signal(pid(), "STOP");
+        Await.until(Await.TIMEOUT, "all threads of " + this + " to stop", () -> ChildProcesses.isStopped(pid()));
     }
 
     /** Sends SIGCONT. */
     public void resume() {
-        Spawner.signal(pid(), "CONT");
+        ChildProcesses.signal(pid(), "CONT");
     }
 
     /** Returns the standard output and standard error so far. The last line may be incomplete. */
@@ -71,18 +71,18 @@ public final class ClientProcess implements AutoCloseable {
     /**
      * Waits until the client is ready for a fault to be injected.
      *
-     * @throws NoBiteException with the client's output, if the client exits or the wait times out
+     * @throws IneffectiveFaultException with the client's output, if the client exits or the wait times out
      */
     public void await(Duration limit, String what, Supplier<Boolean> done) {
         try {
             Await.until(limit, what + " by " + this, () -> {
                 if (!isRunning()) {
-                    throw new RigException(this + " exited with code " + process.exitValue());
+                    throw new HarnessException(this + " exited with code " + process.exitValue());
                 }
                 return done.get();
             });
-        } catch (RigException e) {
-            throw new NoBiteException(e.getMessage() + "; its output: " + String.join("\n", lines()));
+        } catch (HarnessException e) {
+            throw new IneffectiveFaultException(e.getMessage() + "; its output: " + String.join("\n", lines()));
         }
     }
 

@@ -26,40 +26,40 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster implements AutoCloseable {
     /** The timeout of membership changes, which wait for a new member to catch up. */
-    private static final Duration CALL = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int DISK_MIB = 1024;
 
     private final Distribution distribution;
-    private final Path folder;
-    private final Layout layout;
+    private final Path directory;
+    private final ClusterSpec layout;
     private final Network network;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private @Nullable Path shim;
 
-    private Cluster(Distribution distribution, Path folder, Layout layout, Network network) {
+    private Cluster(Distribution distribution, Path directory, ClusterSpec layout, Network network) {
         this.distribution = distribution;
-        this.folder = folder;
+        this.directory = directory;
         this.layout = layout;
         this.network = network;
     }
 
     /** Creates nodes n1 to n<i>size</i> without starting them. The settings override the defaults in store.yaml. */
     public static Cluster create(int size, Map<String, String> settings) {
-        return create(Layout.plain(size, settings));
+        return create(ClusterSpec.plain(size, settings));
     }
 
     /** Creates the nodes of a layout without starting them. */
-    public static Cluster create(Layout layout) {
-        Path folder;
+    public static Cluster create(ClusterSpec layout) {
+        Path directory;
         try {
-            folder = Files.createTempDirectory(
-                    Leftovers.FOLDER + ProcessHandle.current().pid() + "-");
+            directory = Files.createTempDirectory(
+                    LeftoverCleanup.DIRECTORY + ProcessHandle.current().pid() + "-");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a temporary directory", e);
         }
-        Network network = layout.namespaces() ? Namespaces.create() : new Loopback();
-        Cluster cluster = new Cluster(Distribution.find(), folder, layout, network);
+        Network network = layout.namespaces() ? NamespaceNetwork.create() : new LoopbackNetwork();
+        Cluster cluster = new Cluster(Distribution.find(), directory, layout, network);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "jepsen-cluster-cleanup"));
         try {
             IntStream.rangeClosed(1, layout.nodes()).forEach(i -> cluster.newNode("n" + i));
@@ -67,18 +67,18 @@ public final class Cluster implements AutoCloseable {
             cluster.close();
             throw e;
         }
-        nameMembers(cluster.nodes(), cluster.nodes());
+        configureMembers(cluster.nodes(), cluster.nodes());
         return cluster;
     }
 
     /**
-     * Writes the addresses of {@code members} into the settings of {@code readers}. Takes effect at their next start.
+     * Writes the addresses of {@code members} into the settings of {@code targets}. Takes effect at their next start.
      */
-    private static void nameMembers(List<Node> members, List<Node> readers) {
+    private static void configureMembers(List<Node> members, List<Node> targets) {
         String list = members.stream()
                 .map(node -> node.name() + "=" + node.memberRaftEndpoint() + "/" + node.memberClientEndpoint())
                 .collect(Collectors.joining(","));
-        readers.forEach(node -> {
+        targets.forEach(node -> {
             node.set("cluster.members", list);
             node.set("cluster.join", "false");
         });
@@ -86,37 +86,37 @@ public final class Cluster implements AutoCloseable {
 
     /** Creates and starts a cluster, and waits until it has a leader and all nodes have caught up. */
     public static Cluster start(int size, Map<String, String> settings) {
-        return start(Layout.plain(size, settings));
+        return start(ClusterSpec.plain(size, settings));
     }
 
     /** Creates and starts a cluster, and waits until it has a leader and all nodes have caught up. */
-    public static Cluster start(Layout layout) {
+    public static Cluster start(ClusterSpec layout) {
         Cluster cluster = create(layout);
         try {
             cluster.nodes().forEach(Node::start);
-            Await.answer(Await.PATIENCE, "a leader of " + cluster, () -> {
+            Await.value(Await.TIMEOUT, "a leader of " + cluster, () -> {
                 cluster.nodes().forEach(Node::requireRunning);
                 return cluster.agreedLeader();
             });
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
             return cluster;
         } catch (RuntimeException e) {
             String logs = cluster.nodes().stream()
                     .map(node -> "---- " + node + "\n" + node.logTail(30))
                     .collect(Collectors.joining("\n"));
             cluster.close();
-            throw new RigException(e.getMessage() + "\n" + logs, e);
+            throw new HarnessException(e.getMessage() + "\n" + logs, e);
         }
     }
 
     /** The directory that contains all files of the cluster. */
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /** The network namespaces, or empty if the cluster is on loopback and cannot be partitioned. */
-    public Optional<Namespaces> namespaces() {
-        return network instanceof Namespaces cuttable ? Optional.of(cuttable) : Optional.empty();
+    public Optional<NamespaceNetwork> namespaces() {
+        return network instanceof NamespaceNetwork cuttable ? Optional.of(cuttable) : Optional.empty();
     }
 
     /** All nodes, running or not, in creation order. */
@@ -133,7 +133,7 @@ public final class Cluster implements AutoCloseable {
 
     public Node node(String name) {
         return Optional.ofNullable(nodes.get(name))
-                .orElseThrow(() -> new RigException("no node " + name + " (expected: one of " + nodes.keySet() + ")"));
+                .orElseThrow(() -> new HarnessException("no node " + name + " (expected: one of " + nodes.keySet() + ")"));
     }
 
     /** The client endpoints of all nodes, in the format of {@code STORE_ENDPOINTS}. */
@@ -143,19 +143,19 @@ public final class Cluster implements AutoCloseable {
 
     /** The {@code store} command, configured for this cluster. Its output is saved in the given directory. */
     public StoreCommand command(Path where) {
-        Encryption encryption = Encryption.of(nodes().get(0));
-        return new StoreCommand(Distribution.find(), where, Encryption.environment(encryption, endpoints()));
+        TlsConfig encryption = TlsConfig.of(nodes().get(0));
+        return new StoreCommand(Distribution.find(), where, TlsConfig.environment(encryption, endpoints()));
     }
 
     /** Creates a node that will join the cluster. It is not started and is not a member yet. */
     public Node newJoiner(String name) {
         Node node = newNode(name);
-        node.joinAnew();
+        node.configureToJoin();
         return node;
     }
 
     /** Closes a node and drops it from this object. Call this after removing the node from the membership. */
-    public void forget(Node node) {
+    public void discard(Node node) {
         node.close();
         nodes.remove(node.name());
         network.leave(node.name());
@@ -164,24 +164,24 @@ public final class Cluster implements AutoCloseable {
     /** Gives stopped nodes new addresses, and writes these into the settings of all nodes for their next start. */
     public void readdress(List<Node> stopped) {
         for (Node node : stopped) {
-            Place place = network.move(node.name());
-            node.moveTo(place, node.gear().moved(network.rigHost(), place));
+            NodeAddress place = network.move(node.name());
+            node.moveTo(place, node.devices().moved(network.harnessHost(), place));
         }
         List<Node> members = nodes.values().stream()
                 .filter(node -> node.isRunning() || stopped.contains(node))
                 .toList();
-        nameMembers(members, members);
+        configureMembers(members, members);
     }
 
     /**
      * Clones stopped nodes with their data directories and gives the clones new addresses, as if a machine image were
      * booted a second time. The clones are not started and do not belong to this cluster.
      */
-    public Copies copy(List<Node> stopped) {
-        Copies copies = new Copies(network, folder.resolve("copies"));
+    public ClonedNodes copy(List<Node> stopped) {
+        ClonedNodes copies = new ClonedNodes(network, directory.resolve("copies"));
         try {
             stopped.forEach(copies::add);
-            nameMembers(copies.nodes(), copies.nodes());
+            configureMembers(copies.nodes(), copies.nodes());
             return copies;
         } catch (RuntimeException e) {
             copies.close();
@@ -191,12 +191,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Waits for a leader that a majority of the live nodes recognizes, counting the leader itself. */
     public Node awaitLeader(Duration limit) {
-        return Await.answer(limit, "a leader of " + live(), this::agreedLeader);
+        return Await.value(limit, "a leader of " + live(), this::agreedLeader);
     }
 
     /** The current leader. Waits if there is none. */
     public Node leader() {
-        return awaitLeader(Await.PATIENCE);
+        return awaitLeader(Await.TIMEOUT);
     }
 
     /** The live nodes other than the leader. */
@@ -235,7 +235,7 @@ public final class Cluster implements AutoCloseable {
     /** Asks the member {@code asked} to add a started node as a learner. */
     public void addLearner(Node asked, Node node) {
         asked.client()
-                .cluster(CALL)
+                .cluster(CALL_TIMEOUT)
                 .addLearner(AddLearnerRequest.newBuilder()
                         .setName(node.name())
                         .setClientEndpoint(node.memberClientEndpoint())
@@ -246,22 +246,22 @@ public final class Cluster implements AutoCloseable {
     /** Promotes a learner to a voter. */
     public void promote(Node node) {
         leader().client()
-                .cluster(CALL)
+                .cluster(CALL_TIMEOUT)
                 .promote(PromoteRequest.newBuilder().setName(node.name()).build());
     }
 
     /** Removes a member. */
     public void remove(Node node) {
         leader().client()
-                .cluster(CALL)
+                .cluster(CALL_TIMEOUT)
                 .remove(RemoveRequest.newBuilder().setName(node.name()).build());
     }
 
     /** Copies the settings and logs of all nodes, but not their data, for diagnosis after a failure. */
-    public void keepLogs(Path target) {
+    public void saveLogs(Path target) {
         for (Node node : nodes.values()) {
-            keep(node.log(), target.resolve(node.name() + ".log"));
-            keep(node.log().resolveSibling("store.yaml"), target.resolve(node.name() + ".yaml"));
+            copyIfExists(node.log(), target.resolve(node.name() + ".log"));
+            copyIfExists(node.log().resolveSibling("store.yaml"), target.resolve(node.name() + ".yaml"));
         }
     }
 
@@ -269,7 +269,7 @@ public final class Cluster implements AutoCloseable {
     public void close() {
         nodes.values().forEach(Node::close);
         network.close();
-        Node.deleteTree(folder);
+        Node.deleteTree(directory);
     }
 
     @Override
@@ -279,11 +279,11 @@ public final class Cluster implements AutoCloseable {
 
     private Node newNode(String name) {
         if (nodes.containsKey(name)) {
-            throw new RigException("node " + name + " already exists");
+            throw new HarnessException("node " + name + " already exists");
         }
-        Path home = folder.resolve(name);
-        Place place = network.place(name);
-        Node node = new Node(distribution, name, home, layout.settings(), place, gear(home, place));
+        Path home = directory.resolve(name);
+        NodeAddress place = network.place(name);
+        Node node = new Node(distribution, name, home, layout.settings(), place, devices(home, place));
         if (layout.state() != null) {
             layout.state().copyTo(node);
         }
@@ -296,20 +296,20 @@ public final class Cluster implements AutoCloseable {
         return layout.state() == null ? DISK_MIB : DISK_MIB + 3 * layout.state().mib();
     }
 
-    private Gear gear(Path home, Place place) {
+    private FaultDevices devices(Path home, NodeAddress place) {
         try {
             Files.createDirectories(home);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create " + home, e);
         }
         if (layout.shims() && shim == null) {
-            shim = Shim.build(folder);
+            shim = Shim.build(directory);
         }
-        return new Gear(
-                layout.disks() ? Disk.create(home, home.resolve("disk"), diskMib()) : null,
+        return new FaultDevices(
+                layout.disks() ? SimulatedDisk.create(home, home.resolve("disk"), diskMib()) : null,
                 shim == null ? null : Shim.create(shim, home.resolve("shim.control")),
-                layout.links() ? Link.open(network.rigHost(), place.host(), place.raftPort()) : null,
-                layout.links() ? Link.open(network.rigHost(), place.host(), place.clientPort()) : null,
+                layout.proxies() ? FaultProxy.open(network.harnessHost(), place.host(), place.raftPort()) : null,
+                layout.proxies() ? FaultProxy.open(network.harnessHost(), place.host(), place.clientPort()) : null,
                 layout.patches(),
                 layout.state() != null);
     }
@@ -341,7 +341,7 @@ public final class Cluster implements AutoCloseable {
                 .findFirst();
     }
 
-    private static void keep(Path source, Path target) {
+    private static void copyIfExists(Path source, Path target) {
         if (Files.exists(source)) {
             try {
                 Files.createDirectories(target.getParent());

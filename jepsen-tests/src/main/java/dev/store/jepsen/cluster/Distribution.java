@@ -41,14 +41,14 @@ public record Distribution(Path home) {
     public static Distribution find() {
         String named = System.getProperty("store.home");
         Path start = Path.of(named == null ? "" : named).toAbsolutePath();
-        for (Path folder = start; folder != null; folder = folder.getParent()) {
-            if (Files.isDirectory(folder.resolve(SERVER_LIB))) {
-                Distribution found = new Distribution(folder);
+        for (Path directory = start; directory != null; directory = directory.getParent()) {
+            if (Files.isDirectory(directory.resolve(SERVER_LIB))) {
+                Distribution found = new Distribution(directory);
                 found.requireCurrent();
                 return found;
             }
         }
-        throw new RigException(
+        throw new HarnessException(
                 "no " + SERVER_LIB + " above " + start + " (expected: a built server; run mvn package first)");
     }
 
@@ -58,7 +58,7 @@ public record Distribution(Path home) {
             Path packaged = layout().resolve("lib").resolve(part);
             for (Path jar : list(home.resolve("store-" + part + "/target/dist/lib"), "store-*.jar")) {
                 if (differ(jar, packaged.resolve(jar.getFileName()))) {
-                    throw new RigException(packaged + " is older than " + jar + "; run mvn -Dfast -DskipTests package");
+                    throw new HarnessException(packaged + " is older than " + jar + "; run mvn -Dfast -DskipTests package");
                 }
             }
         }
@@ -102,7 +102,7 @@ public record Distribution(Path home) {
     private Path artifact(String glob) {
         List<Path> found = list(home.resolve(PACKAGES), glob);
         if (found.size() != 1) {
-            throw new RigException(found.size() + " files " + glob + " in " + home.resolve(PACKAGES)
+            throw new HarnessException(found.size() + " files " + glob + " in " + home.resolve(PACKAGES)
                     + " (expected: 1; run mvn -Pdist -DskipTests package)");
         }
         return found.get(0);
@@ -208,7 +208,7 @@ public record Distribution(Path home) {
                     .flatMap(line -> Stream.of(line.group(1).split(" ", -1)))
                     .toList();
             if (flags.isEmpty()) {
-                throw new RigException(command() + ": no line memory=(…) (expected: one, with the flags of a server)");
+                throw new HarnessException(command() + ": no line memory=(…) (expected: one, with the flags of a server)");
             }
             return flags;
         } catch (IOException e) {
@@ -238,13 +238,13 @@ public record Distribution(Path home) {
             Process process = builder.start();
             int code = process.waitFor();
             if (code != 0) {
-                throw new RigException(command + " exited with code " + code + " (expected: 0)");
+                throw new HarnessException(command + " exited with code " + code + " (expected: 0)");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot run " + command, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while " + command + " ran", e);
+            throw new HarnessException("interrupted while " + command + " ran", e);
         }
         String version = System.getProperty("java.version").replaceFirst("[^0-9.].*", "");
         return lib().resolve("classes-" + version);

@@ -17,11 +17,11 @@ public final class MemberHashes {
      * the whole keyspace.
      *
      * @return the revision at which the members were compared
-     * @throws RigException if the hashes differ, or the applied indexes do not converge
+     * @throws HarnessException if the hashes differ, or the applied indexes do not converge
      */
     public static long requireEqual(Cluster cluster, Duration limit) {
         List<Node> live = cluster.live();
-        List<StatusResponse> still = Await.answer(limit, "the same applied index on " + live, () -> {
+        List<StatusResponse> still = Await.value(limit, "the same applied index on " + live, () -> {
             List<StatusResponse> all =
                     live.stream().map(node -> node.client().status()).toList();
             boolean same = all.stream()
@@ -49,7 +49,7 @@ public final class MemberHashes {
             report.append(" at revision ").append(hash.getHashRevision());
         }
         if (rolling.size() != 1 || entries.size() != 1) {
-            throw new RigException("members differ:" + report);
+            throw new HarnessException("members differ:" + report);
         }
         return revision;
     }

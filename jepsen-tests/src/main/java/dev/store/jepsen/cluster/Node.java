@@ -21,9 +21,9 @@ public final class Node implements AutoCloseable {
 
     private final Distribution distribution;
     private final String name;
-    private final Path folder;
-    private volatile Place place;
-    private volatile Gear gear;
+    private final Path directory;
+    private volatile NodeAddress place;
+    private volatile FaultDevices devices;
     private volatile Path data;
     private final Map<String, String> settings;
     private volatile @Nullable Process process;
@@ -31,12 +31,12 @@ public final class Node implements AutoCloseable {
     private volatile boolean paused;
     private volatile boolean productMemory;
 
-    Node(Distribution distribution, String name, Path folder, Map<String, String> settings, Place place, Gear gear) {
+    Node(Distribution distribution, String name, Path directory, Map<String, String> settings, NodeAddress place, FaultDevices devices) {
         this.distribution = distribution;
         this.name = name;
-        this.folder = folder;
+        this.directory = directory;
         this.place = place;
-        this.gear = gear;
+        this.devices = devices;
         this.settings = new TreeMap<>(settings);
         // Turn off the HTTP and DNS ports, whose defaults could collide with another node's ports.
         this.settings.putIfAbsent("http.listen", "");
@@ -44,7 +44,7 @@ public final class Node implements AutoCloseable {
         this.settings.put("node.name", name);
         // Use a subdirectory: the root of a simulated disk contains lost+found, and a new node needs an empty
         // directory.
-        this.data = (gear.disk() == null ? folder : folder.resolve("disk")).resolve("data");
+        this.data = (devices.disk() == null ? directory : directory.resolve("disk")).resolve("data");
         this.settings.put("node.data", data.toString());
         setAddresses();
     }
@@ -57,42 +57,42 @@ public final class Node implements AutoCloseable {
     }
 
     /** Changes the node's address from its next start on. The node keeps its data. */
-    void moveTo(Place other, Gear moved) {
+    void moveTo(NodeAddress other, FaultDevices moved) {
         place = other;
-        gear = moved;
+        devices = moved;
         setAddresses();
     }
 
     /** Moves the data directory of a stopped node, and uses the new path from the next start on. */
-    public void moveData(String folderName) {
+    public void moveData(String directoryName) {
         requireStopped("moving its data");
-        Path target = data.resolveSibling(folderName);
+        Path target = data.resolveSibling(directoryName);
         try {
             Files.move(data, target);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot move " + data + " to " + target, e);
         }
-        useData(folderName);
+        useData(directoryName);
     }
 
     /** Switches to a sibling of the current data directory from the next start on, whatever the sibling contains. */
-    public void useData(String folderName) {
+    public void useData(String directoryName) {
         requireStopped("changing its data directory");
-        data = data.resolveSibling(folderName);
+        data = data.resolveSibling(directoryName);
         settings.put("node.data", data.toString());
     }
 
     /** Clones this stopped node: same name and settings, a copy of its data directory, and a different address. */
-    Node copy(Path home, Place elsewhere) {
+    Node copy(Path home, NodeAddress elsewhere) {
         requireStopped("copying its data");
-        Node copy = new Node(distribution, name, home, settings, elsewhere, Gear.NONE);
-        FolderCopy.copy(data, copy.data);
+        Node copy = new Node(distribution, name, home, settings, elsewhere, FaultDevices.NONE);
+        DirectoryCopy.copy(data, copy.data);
         return copy;
     }
 
     private void requireStopped(String before) {
         if (isRunning()) {
-            throw new RigException(name + " is running; stop it before " + before);
+            throw new HarnessException(name + " is running; stop it before " + before);
         }
     }
 
@@ -107,12 +107,12 @@ public final class Node implements AutoCloseable {
     }
 
     InetSocketAddress clientAddress() {
-        Place now = place;
+        NodeAddress now = place;
         return new InetSocketAddress(now.host(), now.clientPort());
     }
 
-    Gear gear() {
-        return gear;
+    FaultDevices devices() {
+        return devices;
     }
 
     /** The Raft port, as host:port. */
@@ -122,45 +122,45 @@ public final class Node implements AutoCloseable {
 
     /** The host:port at which other members reach the client port. This is the proxy, if there is one. */
     String memberClientEndpoint() {
-        Link link = gear.clientLink();
+        FaultProxy link = devices.clientProxy();
         return link == null ? clientEndpoint() : link.endpoint();
     }
 
     /** The host:port at which other members reach the Raft port. This is the proxy, if there is one. */
     String memberRaftEndpoint() {
-        Link link = gear.raftLink();
+        FaultProxy link = devices.raftProxy();
         return link == null ? raftEndpoint() : link.endpoint();
     }
 
-    /** The simulated disk. Throws {@link RigException} if the node has none. */
-    public Disk disk() {
-        return required(gear.disk(), "disk");
+    /** The simulated disk. Throws {@link HarnessException} if the node has none. */
+    public SimulatedDisk disk() {
+        return required(devices.disk(), "disk");
     }
 
-    /** The preloaded library. Throws {@link RigException} if the node has none. */
+    /** The preloaded library. Throws {@link HarnessException} if the node has none. */
     public Shim shim() {
-        return required(gear.shim(), "shim");
+        return required(devices.shim(), "shim");
     }
 
     public boolean hasShim() {
-        return gear.shim() != null;
+        return devices.shim() != null;
     }
 
-    /** The proxy in front of the Raft port. Throws {@link RigException} if the node has none. */
-    public Link raftLink() {
-        return required(gear.raftLink(), "proxy");
+    /** The proxy in front of the Raft port. Throws {@link HarnessException} if the node has none. */
+    public FaultProxy raftProxy() {
+        return required(devices.raftProxy(), "proxy");
     }
 
-    /** The proxies in front of both ports. Throws {@link RigException} if the node has none. */
-    public List<Link> links() {
-        return List.of(required(gear.raftLink(), "proxy"), required(gear.clientLink(), "proxy"));
+    /** The proxies in front of both ports. Throws {@link HarnessException} if the node has none. */
+    public List<FaultProxy> proxies() {
+        return List.of(required(devices.raftProxy(), "proxy"), required(devices.clientProxy(), "proxy"));
     }
 
     /** The listening ports of the node's proxies, or an empty list. */
-    List<Integer> linkPorts() {
-        return Stream.of(gear.raftLink(), gear.clientLink())
+    List<Integer> proxyPorts() {
+        return Stream.of(devices.raftProxy(), devices.clientProxy())
                 .filter(Objects::nonNull)
-                .map(Link::port)
+                .map(FaultProxy::port)
                 .toList();
     }
 
@@ -179,12 +179,12 @@ public final class Node implements AutoCloseable {
 
     /** The directory for temporary files. */
     public Path temporary() {
-        return folder.resolve("tmp");
+        return directory.resolve("tmp");
     }
 
     /** The file with the output of all the node's processes. */
     public Path log() {
-        return folder.resolve("node.log");
+        return directory.resolve("node.log");
     }
 
     /** Changes a setting in store.yaml, from the next start on. */
@@ -203,7 +203,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Configures the node to wait until it is added to a cluster, when it next starts with an empty data directory. */
-    public void joinAnew() {
+    public void configureToJoin() {
         settings.put("cluster.members", "");
         settings.put("cluster.join", "true");
     }
@@ -211,32 +211,32 @@ public final class Node implements AutoCloseable {
     /** Starts the process without waiting for it to become ready. */
     public void start() {
         if (isRunning()) {
-            throw new RigException(name + " is already running");
+            throw new HarnessException(name + " is already running");
         }
         try {
             Files.createDirectories(temporary());
-            Files.writeString(folder.resolve("store.yaml"), yaml());
+            Files.writeString(directory.resolve("store.yaml"), yaml());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + folder, e);
+            throw new UncheckedIOException("cannot write to " + directory, e);
         }
-        List<String> command = distribution.serverCommand(gear.patches(), productMemory || gear.productMemory());
+        List<String> command = distribution.serverCommand(devices.patches(), productMemory || devices.productMemory());
         // This way, the temporary files of a killed process are deleted with the cluster.
         command.add(1, "-Djava.io.tmpdir=" + temporary());
         command.addAll(
-                List.of("server", "--config", folder.resolve("store.yaml").toString()));
+                List.of("server", "--config", directory.resolve("store.yaml").toString()));
         command.addAll(0, place.launch());
         Map<String, String> environment = new TreeMap<>(Map.of("MALLOC_ARENA_MAX", "2", "ROCKSDB_MUSL_LIBC", "false"));
-        if (gear.shim() != null) {
-            environment.putAll(gear.shim().environment());
+        if (devices.shim() != null) {
+            environment.putAll(devices.shim().environment());
         }
-        process = Spawner.start(command, folder, log().toFile(), environment);
+        process = ChildProcesses.start(command, directory, log().toFile(), environment);
         client = connect();
         paused = false;
     }
 
     /** Opens a new client of this node, with TLS if the node uses it. */
     public NodeClient connect() {
-        return new NodeClient(clientEndpoint(), Encryption.of(this));
+        return new NodeClient(clientEndpoint(), TlsConfig.of(this));
     }
 
     /** Whether the process is alive, even if paused. */
@@ -247,7 +247,7 @@ public final class Node implements AutoCloseable {
     /** Fails with the tail of the log if the process has exited. */
     void requireRunning() {
         if (!isRunning()) {
-            throw new RigException(name + " has exited; the last lines of its log:\n" + logTail(20));
+            throw new HarnessException(name + " has exited; the last lines of its log:\n" + logTail(20));
         }
     }
 
@@ -263,7 +263,7 @@ public final class Node implements AutoCloseable {
     /** The shared client that connects to this node only. */
     public NodeClient client() {
         if (client == null) {
-            throw new RigException(name + " was never started");
+            throw new HarnessException(name + " was never started");
         }
         return client;
     }
@@ -271,12 +271,12 @@ public final class Node implements AutoCloseable {
     /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         running().destroyForcibly();
-        awaitExit(Await.PATIENCE);
+        awaitExit(Await.TIMEOUT);
     }
 
     /** Sends SIGTERM and returns the exit code. */
     public int terminate(Duration limit) {
-        Spawner.signal(pid(), "TERM");
+        ChildProcesses.signal(pid(), "TERM");
         return awaitExit(limit);
     }
 
@@ -285,12 +285,12 @@ public final class Node implements AutoCloseable {
         Process ending = running();
         try {
             if (!ending.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new RigException(
+                throw new HarnessException(
                         name + " is still running after " + limit + "; the last lines of its log:\n" + logTail(20));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while waiting for the exit of " + name, e);
+            throw new HarnessException("interrupted while waiting for the exit of " + name, e);
         }
         if (client != null) {
             client.close();
@@ -304,14 +304,14 @@ public final class Node implements AutoCloseable {
      * every thread as stopped.
      */
     public void pause() {
-        Spawner.signal(pid(), "STOP");
+        ChildProcesses.signal(pid(), "STOP");
         paused = true;
-        Await.until(Await.PATIENCE, "all threads of " + name + " to stop", () -> Spawner.isStopped(pid()));
+        Await.until(Await.TIMEOUT, "all threads of " + name + " to stop", () -> ChildProcesses.isStopped(pid()));
     }
 
     /** Sends SIGCONT. */
     public void resume() {
-        Spawner.signal(pid(), "CONT");
+        ChildProcesses.signal(pid(), "CONT");
         paused = false;
     }
 
@@ -340,12 +340,12 @@ public final class Node implements AutoCloseable {
         if (client != null) {
             client.close();
         }
-        gear.close();
+        devices.close();
     }
 
     private <T> T required(@Nullable T part, String what) {
         if (part == null) {
-            throw new RigException(name + " has no " + what + "; enable it in the cluster's layout");
+            throw new HarnessException(name + " has no " + what + "; enable it in the cluster's layout");
         }
         return part;
     }
@@ -370,7 +370,7 @@ public final class Node implements AutoCloseable {
 
     private Process running() {
         if (process == null) {
-            throw new RigException(name + " was never started");
+            throw new HarnessException(name + " was never started");
         }
         return process;
     }

@@ -54,7 +54,7 @@ public final class NodeClient implements AutoCloseable {
      *
      * @param encryption how to verify the node's certificate, or null for plaintext
      */
-    NodeClient(String endpoint, @Nullable Encryption encryption) {
+    NodeClient(String endpoint, @Nullable TlsConfig encryption) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(LOOPS)
                 .channelType(NioSocketChannel.class)
@@ -63,18 +63,18 @@ public final class NodeClient implements AutoCloseable {
                 .disableRetry();
         channel = (encryption == null
                         ? builder.usePlaintext()
-                        : builder.sslContext(trusting(encryption.authorities()))
-                                .overrideAuthority(Encryption.SERVER_NAME))
+                        : builder.sslContext(trusting(encryption.caBundle()))
+                                .overrideAuthority(TlsConfig.SERVER_NAME))
                 .build();
     }
 
-    private static SslContext trusting(Path authorities) {
+    private static SslContext trusting(Path caBundle) {
         try {
             return GrpcSslContexts.forClient()
-                    .trustManager(authorities.toFile())
+                    .trustManager(caBundle.toFile())
                     .build();
         } catch (IOException e) {
-            throw new RigException("cannot load the CA bundle " + authorities, e);
+            throw new HarnessException("cannot load the CA bundle " + caBundle, e);
         }
     }
 

@@ -28,6 +28,6 @@ public final class Ports {
                 return port;
             }
         }
-        throw new RigException("no free port from " + FIRST + " to " + LAST + " after " + TRIES + " attempts");
+        throw new HarnessException("no free port from " + FIRST + " to " + LAST + " after " + TRIES + " attempts");
     }
 }

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 /**
  * A large initial state for a cluster. Real nodes write the data directories once, and each run copies them.
  *
- * @param folder contains one data directory per node, named after the node
+ * @param directory contains one data directory per node, named after the node
  */
-public record PreparedState(Path folder) {
+public record PreparedState(Path directory) {
     /** Each key is this prefix followed by a nine-digit number. */
     public static final String PREFIX = "prepared/";
 
@@ -34,10 +34,10 @@ public record PreparedState(Path folder) {
     private static final String COMPLETE = "complete";
 
     private static final int MIB = 1024 * 1024;
-    private static final int MOST_PUTS = 100;
+    private static final int MAX_PUTS = 100;
     private static final int REQUEST_BYTES = MIB;
     private static final int WRITERS = 8;
-    private static final Duration CALL = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     /** The directory of all prepared states: the property {@code jepsen.prepared}, or a default in the checkout. */
     public static Path root() {
@@ -54,14 +54,14 @@ public record PreparedState(Path folder) {
     public static PreparedState of(Path root, int nodes, long keys, long stateBytes, PrintStream out) {
         PreparedState state =
                 new PreparedState(root.resolve(nodes + "-nodes-" + keys + "-keys-" + stateBytes + "-bytes"));
-        if (Files.exists(state.folder.resolve(COMPLETE))) {
-            out.println("reusing the prepared state in " + state.folder);
+        if (Files.exists(state.directory.resolve(COMPLETE))) {
+            out.println("reusing the prepared state in " + state.directory);
             return state;
         }
-        Node.deleteTree(state.folder);
+        Node.deleteTree(state.directory);
         out.println(
-                "preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in " + state.folder);
-        Layout layout = new Layout(
+                "preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in " + state.directory);
+        ClusterSpec layout = new ClusterSpec(
                 nodes,
                 Map.of("history.keep-time", "0s"),
                 false,
@@ -69,17 +69,17 @@ public record PreparedState(Path folder) {
                 false,
                 false,
                 List.of(),
-                new PreparedState(state.folder.resolve("nothing")));
+                new PreparedState(state.directory.resolve("nothing")));
         try (Cluster cluster = Cluster.start(layout)) {
             fill(cluster, keys, (int) (stateBytes / keys));
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
             for (Node node : cluster.nodes()) {
-                int unused = node.terminate(Await.PATIENCE);
-                FolderCopy.copy(node.data(), state.folder.resolve(node.name()));
+                int unused = node.terminate(Await.TIMEOUT);
+                DirectoryCopy.copy(node.data(), state.directory.resolve(node.name()));
             }
-            Files.createFile(state.folder.resolve(COMPLETE));
+            Files.createFile(state.directory.resolve(COMPLETE));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + state.folder, e);
+            throw new UncheckedIOException("cannot write to " + state.directory, e);
         }
         return state;
     }
@@ -89,29 +89,29 @@ public record PreparedState(Path folder) {
      * receives a snapshot instead.
      */
     void copyTo(Node node) {
-        Path source = folder.resolve(node.name());
+        Path source = directory.resolve(node.name());
         if (Files.exists(source)) {
-            FolderCopy.copy(source, node.data());
+            DirectoryCopy.copy(source, node.data());
         }
     }
 
     /** The total size of the prepared files, in MiB. */
     public int mib() {
-        if (!Files.exists(folder)) {
+        if (!Files.exists(directory)) {
             return 0;
         }
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             long bytes = files.filter(Files::isRegularFile)
                     .mapToLong(file -> file.toFile().length())
                     .sum();
             return (int) (bytes / MIB);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot list " + folder, e);
+            throw new UncheckedIOException("cannot list " + directory, e);
         }
     }
 
     private static void fill(Cluster cluster, long keys, int valueBytes) {
-        int puts = Math.max(1, Math.min(MOST_PUTS, REQUEST_BYTES / (valueBytes + 100)));
+        int puts = Math.max(1, Math.min(MAX_PUTS, REQUEST_BYTES / (valueBytes + 100)));
         long requests = (keys + puts - 1) / puts;
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
         try {
@@ -145,9 +145,9 @@ public record PreparedState(Path folder) {
         }
         TxnRequest request = TxnRequest.newBuilder().setTxn(txn).build();
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "the write of the keys from " + from,
-                () -> cluster.leader().client().kv(CALL).txn(request).isInitialized());
+                () -> cluster.leader().client().kv(CALL_TIMEOUT).txn(request).isInitialized());
     }
 
     private static String key(long number) {

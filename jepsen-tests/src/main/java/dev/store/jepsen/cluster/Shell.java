@@ -12,16 +12,16 @@ import java.util.stream.Stream;
 /** Runs short system commands to completion. */
 public final class Shell {
     private static final long LIMIT_SECONDS = 120;
-    private static final List<String> FOLDERS = List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin");
+    private static final List<String> DIRECTORIES = List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
     private Shell() {}
 
-    /** Runs a command and returns its output. Throws {@link RigException} if it fails. */
+    /** Runs a command and returns its output. Throws {@link HarnessException} if it fails. */
     public static String run(String... command) {
         return run(Arrays.asList(command));
     }
 
-    /** Runs a command and returns its output. Throws {@link RigException} if it fails. */
+    /** Runs a command and returns its output. Throws {@link HarnessException} if it fails. */
     public static String run(List<String> command) {
         try {
             Process process =
@@ -30,18 +30,18 @@ public final class Shell {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new RigException(String.join(" ", command) + " did not exit within " + LIMIT_SECONDS + " s");
+                throw new HarnessException(String.join(" ", command) + " did not exit within " + LIMIT_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
-                throw new RigException(
+                throw new HarnessException(
                         String.join(" ", command) + " exited with code " + process.exitValue() + ": " + output.strip());
             }
             return output;
         } catch (IOException e) {
-            throw new RigException("cannot run " + String.join(" ", command), e);
+            throw new HarnessException("cannot run " + String.join(" ", command), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while " + String.join(" ", command) + " ran", e);
+            throw new HarnessException("interrupted while " + String.join(" ", command) + " ran", e);
         }
     }
 
@@ -50,14 +50,14 @@ public final class Shell {
         try {
             String unused = run(command);
             return true;
-        } catch (RigException e) {
+        } catch (HarnessException e) {
             return false;
         }
     }
 
     /** Whether a command is installed in one of the system directories. */
     public static boolean has(String name) {
-        return FOLDERS.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
+        return DIRECTORIES.stream().anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
     /** Whether this process runs as root. */

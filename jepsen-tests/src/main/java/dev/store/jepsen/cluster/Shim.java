@@ -42,17 +42,17 @@ public final class Shim {
     }
 
     /** The reason why the shim is unavailable on this machine, or an empty string if it is available. */
-    public static String obstacle() {
+    public static String unavailableReason() {
         return Shell.has("gcc") ? "" : "clock and fsync faults need gcc";
     }
 
     /** Compiles the library into a directory. */
-    static Path build(Path folder) {
-        Path source = folder.resolve("shim.c");
-        Path library = folder.resolve("shim.so");
+    static Path build(Path directory) {
+        Path source = directory.resolve("shim.c");
+        Path library = directory.resolve("shim.so");
         try (InputStream resource = Shim.class.getResourceAsStream("shim.c")) {
             if (resource == null) {
-                throw new RigException("shim.c is not on the class path");
+                throw new HarnessException("shim.c is not on the class path");
             }
             Files.copy(resource, source);
         } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class Shim {
     /** A value by which {@link #hasSynced} recognizes a write in the Raft log. */
     public static String marker(long number) {
         if (number >= MARKERS) {
-            throw new RigException("marker " + number + " (expected: below " + MARKERS + "; use shorter runs)");
+            throw new HarnessException("marker " + number + " (expected: below " + MARKERS + "; use shorter runs)");
         }
         return "durable:" + number + ";";
     }

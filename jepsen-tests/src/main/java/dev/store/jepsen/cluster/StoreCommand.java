@@ -15,21 +15,21 @@ import java.util.concurrent.TimeUnit;
 /** Runs the {@code store} command as a user would. */
 public final class StoreCommand {
     private static final Path GNU_ENV = Path.of("/usr/bin/env");
-    private static final Duration LIMIT = Await.PATIENCE;
+    private static final Duration LIMIT = Await.TIMEOUT;
 
     private final Distribution distribution;
-    private final Path folder;
+    private final Path directory;
     private final Map<String, String> environment;
     private int runs;
 
     /**
      * Creates a runner with additional environment variables.
      *
-     * @param folder the working directory, where the output is also saved
+     * @param directory the working directory, where the output is also saved
      */
-    public StoreCommand(Distribution distribution, Path folder, Map<String, String> environment) {
+    public StoreCommand(Distribution distribution, Path directory, Map<String, String> environment) {
         this.distribution = distribution;
-        this.folder = folder;
+        this.directory = directory;
         this.environment = Map.copyOf(environment);
     }
 
@@ -44,21 +44,21 @@ public final class StoreCommand {
     /** Runs the command and waits for it to exit. */
     public Result run(String... arguments) {
         File output = newOutput();
-        return end(start(output, arguments), "store " + List.of(arguments), output);
+        return awaitResult(start(output, arguments), "store " + List.of(arguments), output);
     }
 
     /** Runs a shell command line, in which {@code bin/store} stands for the command under test. */
     public Result shell(String line) {
         File output = newOutput();
         String typed = line.replace("bin/store", distribution.command().toString());
-        return end(spawn(output, List.of("/bin/bash", "-c", typed)), line, output);
+        return awaitResult(spawn(output, List.of("/bin/bash", "-c", typed)), line, output);
     }
 
-    private static Result end(Process process, String what, File output) {
+    private static Result awaitResult(Process process, String what, File output) {
         try {
             if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                throw new RigException(
+                throw new HarnessException(
                         what + " did not exit within " + LIMIT + ": " + Files.readString(output.toPath()));
             }
             return new Result(process.exitValue(), Files.readString(output.toPath()));
@@ -66,7 +66,7 @@ public final class StoreCommand {
             throw new UncheckedIOException("cannot read " + output, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while " + what + " ran", e);
+            throw new HarnessException("interrupted while " + what + " ran", e);
         }
     }
 
@@ -87,12 +87,12 @@ public final class StoreCommand {
         // The default of 5 s assumes an idle machine. The result of a test must not depend on the machine's load.
         all.putIfAbsent("STORE_TIMEOUT", "30s");
         all.put("JAVA_HOME", System.getProperty("java.home"));
-        return Spawner.start(command, folder, output, all);
+        return ChildProcesses.start(command, directory, output, all);
     }
 
     /** Returns a new file for the output of one command. */
     public File newOutput() {
-        return folder.resolve("run-" + ++runs + ".out").toFile();
+        return directory.resolve("run-" + ++runs + ".out").toFile();
     }
 
     /** Finds 30 consecutive free ports, ten for each node of a three-node local cluster, and returns the first. */
@@ -107,6 +107,6 @@ public final class StoreCommand {
                 return base;
             }
         }
-        throw new RigException("cannot find 30 consecutive free ports");
+        throw new HarnessException("cannot find 30 consecutive free ports");
     }
 }

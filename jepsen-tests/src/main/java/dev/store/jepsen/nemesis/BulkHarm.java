@@ -16,11 +16,11 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.HarnessException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.NodeClient;
 import dev.store.jepsen.cluster.PreparedState;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.StableEndpoints;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
@@ -52,7 +52,7 @@ final class BulkHarm {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(selector(prefix)))
                 .build();
-        String answer = Await.answer(Scene.HEAL, "a response to the deletion of " + before + " entries", () -> {
+        String answer = Await.value(Scene.HEAL, "a response to the deletion of " + before + " entries", () -> {
             try {
                 return Optional.of("deleted: "
                         + client(scene).kv(CALL).delete(request).getResult().getDeleted());
@@ -65,13 +65,13 @@ final class BulkHarm {
         });
         long after = count(scene, prefix);
         if (after != 0 && after != before) {
-            throw new RigException("a deletion of " + before + " entries was " + answer + ", and " + after + " remain");
+            throw new HarnessException("a deletion of " + before + " entries was " + answer + ", and " + after + " remain");
         }
         return "a deletion of " + before + " entries was " + answer;
     }
 
     static String expire(Scene scene) {
-        long lease = Await.answer(
+        long lease = Await.value(
                 Scene.HEAL,
                 "a lease",
                 () -> Optional.of(client(scene)
@@ -79,7 +79,7 @@ final class BulkHarm {
                         .grant(LeaseGrantRequest.newBuilder().setTtlMs(LEASE_MS).build())
                         .getLeaseId()));
         // Keep the lease alive: when other workloads are running, the puts take longer than its TTL.
-        try (Fronts fronts = new Fronts(scene.cluster().nodes());
+        try (StableEndpoints fronts = new StableEndpoints(scene.cluster().nodes());
                 StoreClient owner = fronts.client().build()) {
             var unused = owner.leases().keepAlive(lease);
             put(scene, Limits.LEASE_KEYS, lease);
@@ -106,8 +106,8 @@ final class BulkHarm {
                         Scene.HEAL,
                         "the write of the entries from " + from,
                         () -> client(scene).kv(CALL).txn(request).isInitialized());
-            } catch (RigException e) {
-                throw new NoBiteException("cannot write enough entries for the fault: " + e.getMessage());
+            } catch (HarnessException e) {
+                throw new IneffectiveFaultException("cannot write enough entries for the fault: " + e.getMessage());
             }
         }
     }
@@ -115,7 +115,7 @@ final class BulkHarm {
     private static long count(Scene scene, String prefix) {
         Range range =
                 Range.newBuilder().setKeys(selector(prefix)).setCountOnly(true).build();
-        return Await.answer(
+        return Await.value(
                 Scene.HEAL,
                 "a count of " + prefix,
                 () -> Optional.of(client(scene)

@@ -13,8 +13,8 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.UnlockRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.ClientProcess;
-import dev.store.jepsen.cluster.NoBiteException;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -56,22 +56,22 @@ final class ClientHarm {
             owner.await(
                     Scene.HEAL, lock + " to be held", () -> holder(scene, lock).isPresent());
             watcher.await(Scene.HEAL, "a watch", () -> WatchOutput.begun(watcher.lines()));
-            LockHolder held = Await.answer(Scene.HEAL, "the owner of " + lock, () -> holder(scene, lock));
+            LockHolder held = Await.value(Scene.HEAL, "the owner of " + lock, () -> holder(scene, lock));
 
             TimeLeft left = timeLeft(scene, held);
             owner.kill();
             watcher.kill();
 
             LockResponse next =
-                    Await.answer(Scene.HEAL, lock + " to be granted to another owner", () -> lockNext(scene, lock));
+                    Await.value(Scene.HEAL, lock + " to be granted to another owner", () -> lockNext(scene, lock));
             Duration after = Duration.ofNanos(System.nanoTime() - left.askedNanos());
             if (after.compareTo(left.time()) < 0) {
-                throw new RigException(lock + " was granted to another owner after " + after.toMillis()
+                throw new HarnessException(lock + " was granted to another owner after " + after.toMillis()
                         + " ms, although the lease of its dead owner " + held + " had "
                         + left.time().toMillis() + " ms left");
             }
             if (next.getToken() <= held.getToken()) {
-                throw new RigException(lock + ": token " + next.getToken() + " is not greater than the previous token "
+                throw new HarnessException(lock + ": token " + next.getToken() + " is not greater than the previous token "
                         + held.getToken());
             }
             unlock(scene, lock, next);
@@ -97,7 +97,7 @@ final class ClientHarm {
             }
             scene.last(0, 2_000);
             if (told(watcher).size() != before) {
-                throw new NoBiteException(watcher + " printed output while paused: the fault had no effect");
+                throw new IneffectiveFaultException(watcher + " printed output while paused: the fault had no effect");
             }
             watcher.resume();
 
@@ -119,7 +119,7 @@ final class ClientHarm {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setLeaseId(held.getLeaseId())
                 .build();
-        return Await.answer(Scene.HEAL, "the remaining TTL of " + held, () -> {
+        return Await.value(Scene.HEAL, "the remaining TTL of " + held, () -> {
             long asked = System.nanoTime();
             try {
                 long ms =
@@ -127,7 +127,7 @@ final class ClientHarm {
                 return Optional.of(new TimeLeft(asked, Duration.ofMillis(ms)));
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                    throw new NoBiteException(held + " lost its lease before it was killed");
+                    throw new IneffectiveFaultException(held + " lost its lease before it was killed");
                 }
                 throw e;
             }
@@ -142,7 +142,7 @@ final class ClientHarm {
         PutRequest request = PutRequest.newBuilder()
                 .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(KEY)).setValue(VALUE))
                 .build();
-        return Await.answer(
+        return Await.value(
                 Scene.HEAL,
                 "a put of " + KEY,
                 () -> Optional.of(scene.anyNode()

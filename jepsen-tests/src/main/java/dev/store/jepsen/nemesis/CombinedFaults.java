@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Connection;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.ProxiedConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,7 +69,7 @@ final class CombinedFaults {
         String successor = scene.anotherLeads(leader);
         leader.start();
         if (resets == 0 || stalled.shim().delayed() == delayed) {
-            throw new NoBiteException("no connection to " + stalled + " was reset while its disk stalled");
+            throw new IneffectiveFaultException("no connection to " + stalled + " was reset while its disk stalled");
         }
         return resets + " connections to " + stalled.name() + " reset while its disk stalled and "
                 + ProcessHarm.names(absent) + " was down; it and " + leader.name() + " lost power (" + power + "), "
@@ -82,11 +82,11 @@ final class CombinedFaults {
     private static int stallAndReset(Scene scene, Node follower) {
         int resets = 0;
         for (int i = 0; i < RESETS; i++) {
-            List<Connection> active = follower.raftLink().activeConnections(Scene.HEAL);
+            List<ProxiedConnection> active = follower.raftProxy().activeConnections(Scene.HEAL);
             active.stream().limit(1).forEach(entries -> entries.delay(IN_FLIGHT));
             follower.shim().slowSyncs(STALL);
             scene.last(50, 200);
-            for (Connection other : active.subList(Math.min(1, active.size()), active.size())) {
+            for (ProxiedConnection other : active.subList(Math.min(1, active.size()), active.size())) {
                 other.reset();
                 resets++;
             }

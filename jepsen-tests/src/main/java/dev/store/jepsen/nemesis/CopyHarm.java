@@ -6,9 +6,9 @@ import dev.store.api.v1.KVGrpc.KVBlockingStub;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Copies;
+import dev.store.jepsen.cluster.ClonedNodes;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class CopyHarm {
 
     private static String copy(Scene scene, List<Node> originals) {
         originals.forEach(Node::kill);
-        try (Copies copies = scene.cluster().copy(originals)) {
+        try (ClonedNodes copies = scene.cluster().copy(originals)) {
             originals.forEach(Node::start);
             scene.cluster().awaitReady(Scene.HEAL);
             copies.nodes().forEach(Node::start);
@@ -55,7 +55,7 @@ final class CopyHarm {
                 .setPut(Put.newBuilder().setKey(key).setValue(key))
                 .build();
         long end = System.nanoTime() + ENOUGH.toNanos();
-        String answer = Await.answer(Scene.HEAL, "a response from the copy " + copy, () -> {
+        String answer = Await.value(Scene.HEAL, "a response from the copy " + copy, () -> {
             if (!copy.isRunning()) {
                 return Optional.of("refused to run");
             }
@@ -69,13 +69,13 @@ final class CopyHarm {
             }
         });
         GetRequest get = GetRequest.newBuilder().setKey(key).build();
-        boolean there = Await.answer(Scene.HEAL, "a response to a get", () -> {
+        boolean there = Await.value(Scene.HEAL, "a response to a get", () -> {
             KVBlockingStub original =
                     scene.cluster().awaitLeader(Scene.HEAL).client().kv(CALL);
             return Optional.of(original.get(get).hasEntry());
         });
         if (there) {
-            throw new RigException(key.toStringUtf8() + ", which was written to the copy " + copy
+            throw new HarnessException(key.toStringUtf8() + ", which was written to the copy " + copy
                     + ", appeared in the original cluster; the copy " + answer);
         }
         return copy + " " + answer;

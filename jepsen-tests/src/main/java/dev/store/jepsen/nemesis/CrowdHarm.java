@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
 import io.grpc.Status;
@@ -37,7 +37,7 @@ final class CrowdHarm {
                 refused += isRefused(client) ? 1 : 0;
             }
             if (refused == 0 || !isRefused(late)) {
-                throw new NoBiteException(
+                throw new IneffectiveFaultException(
                         crowded + " accepted " + clients + " connections and one more: the fault had no effect");
             }
             returning.kill();

@@ -1,10 +1,10 @@
 package dev.store.jepsen.nemesis;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Namespaces;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.HarnessException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
+import dev.store.jepsen.cluster.NamespaceNetwork;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,13 +120,13 @@ final class CutHarm {
                     for (Node from : scene.cluster().live()) {
                         for (Node to : scene.cluster().live()) {
                             if (from != to) {
-                                network(scene).lose(from, to, LOSS_PERCENT);
+                                network(scene).dropPercent(from, to, LOSS_PERCENT);
                             }
                         }
                     }
                 },
                 () -> {
-                    Await.pass(Duration.ofSeconds(3));
+                    Await.sleep(Duration.ofSeconds(3));
                     return LOSS_PERCENT + " % packet loss";
                 });
     }
@@ -159,7 +159,7 @@ final class CutHarm {
     private static String dropProof(Scene scene, long before) {
         long now = dropped(scene);
         if (now == before) {
-            throw new NoBiteException("no packet was dropped: the fault had no effect");
+            throw new IneffectiveFaultException("no packet was dropped: the fault had no effect");
         }
         return (now - before) + " packets dropped";
     }
@@ -170,9 +170,9 @@ final class CutHarm {
                 .sum();
     }
 
-    static Namespaces network(Scene scene) {
+    static NamespaceNetwork network(Scene scene) {
         return scene.cluster()
                 .namespaces()
-                .orElseThrow(() -> new RigException("the nodes are not in network namespaces"));
+                .orElseThrow(() -> new HarnessException("the nodes are not in network namespaces"));
     }
 }

@@ -1,6 +1,6 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,7 +17,7 @@ final class DiskHarm {
         try {
             long free = victim.disk().freeBytes();
             if (free > MIB) {
-                throw new NoBiteException(free + " bytes free on " + victim + ": the fault had no effect");
+                throw new IneffectiveFaultException(free + " bytes free on " + victim + ": the fault had no effect");
             }
             scene.last(3_000, 6_000);
             return victim.name() + " had " + free + " bytes free, and "

@@ -1,10 +1,10 @@
 package dev.store.jepsen.nemesis;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Connection;
-import dev.store.jepsen.cluster.Link;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.FaultProxy;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.ProxiedConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -28,16 +28,16 @@ enum Disruption {
     SLOW_LINK {
         @Override
         Started start(Scene scene, Node node) {
-            Link link = busyLink(scene);
+            FaultProxy link = busyLink(scene);
             Duration by = Duration.ofMillis(20 + scene.random().nextInt(300));
-            awaitEffect(link::held, () -> link.slow(by, by));
+            awaitEffect(link::delayedChunks, () -> link.slow(by, by));
             return new Started("a follower's connections were delayed by " + by.toMillis() + " ms", link::heal);
         }
     },
     RESET_ONE_CONNECTION {
         @Override
         Started start(Scene scene, Node node) {
-            Link link = busyLink(scene);
+            FaultProxy link = busyLink(scene);
             int times = 1 + scene.random().nextInt(4);
             for (int i = 0; i < times; i++) {
                 anyConnection(scene, link).reset();
@@ -50,7 +50,7 @@ enum Disruption {
     SILENCE_ONE_CONNECTION {
         @Override
         Started start(Scene scene, Node node) {
-            anyConnection(scene, busyLink(scene)).die();
+            anyConnection(scene, busyLink(scene)).blackhole();
             return new Started("one connection to a follower was blackholed permanently", () -> {});
         }
     },
@@ -106,14 +106,14 @@ enum Disruption {
     abstract Started start(Scene scene, Node node);
 
     /** The proxy of a random follower. The leader receives no Raft traffic on its own port. */
-    private static Link busyLink(Scene scene) {
+    private static FaultProxy busyLink(Scene scene) {
         List<Node> followers = scene.cluster().followers();
-        return followers.get(scene.random().nextInt(followers.size())).raftLink();
+        return followers.get(scene.random().nextInt(followers.size())).raftProxy();
     }
 
-    private static Connection anyConnection(Scene scene, Link link) {
+    private static ProxiedConnection anyConnection(Scene scene, FaultProxy link) {
         long deadline = System.nanoTime() + EFFECT_TIMEOUT.toNanos();
-        List<Connection> active = link.activeConnections(RECENTLY);
+        List<ProxiedConnection> active = link.activeConnections(RECENTLY);
         while (active.isEmpty()) {
             pause(deadline);
             // The follower may have become the leader meanwhile.
@@ -133,8 +133,8 @@ enum Disruption {
 
     private static void pause(long deadline) {
         if (System.nanoTime() > deadline) {
-            throw new NoBiteException("a combined fault had no effect within " + EFFECT_TIMEOUT);
+            throw new IneffectiveFaultException("a combined fault had no effect within " + EFFECT_TIMEOUT);
         }
-        Await.pass(Duration.ofMillis(20));
+        Await.sleep(Duration.ofMillis(20));
     }
 }

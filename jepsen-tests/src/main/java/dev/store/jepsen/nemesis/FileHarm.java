@@ -2,9 +2,9 @@ package dev.store.jepsen.nemesis;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.HarnessException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -83,7 +83,7 @@ final class FileHarm {
         cluster.awaitReady(Scene.HEAL);
         Path file = kind.choose(victim.data(), scene.random())
                 .or(() -> DataFile.OPEN_LOG.choose(victim.data(), scene.random()))
-                .orElseThrow(() -> new RigException("no " + kind + " in " + victim.data()));
+                .orElseThrow(() -> new HarnessException("no " + kind + " in " + victim.data()));
         String done = hurt(file, damage);
         victim.start();
         return victim.data().relativize(file) + ": " + done + "; " + comesBack(cluster, victim);
@@ -105,7 +105,7 @@ final class FileHarm {
                 done = "first byte flipped";
             }
             if (Arrays.equals(before, Files.readAllBytes(path))) {
-                throw new NoBiteException(path + " is unchanged: the fault had no effect");
+                throw new IneffectiveFaultException(path + " is unchanged: the fault had no effect");
             }
             return done;
         } catch (IOException e) {
@@ -123,7 +123,7 @@ final class FileHarm {
     private static String comesBack(Cluster cluster, Node victim) {
         long revision =
                 cluster.awaitLeader(Scene.HEAL).client().status().getHeader().getRevision();
-        boolean back = Await.answer(Scene.HEAL, victim + " to serve requests or exit", () -> {
+        boolean back = Await.value(Scene.HEAL, victim + " to serve requests or exit", () -> {
             if (!victim.isRunning()) {
                 return Optional.of(false);
             }

@@ -1,7 +1,7 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Link;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.FaultProxy;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
 import java.time.Duration;
 import java.util.List;
@@ -17,24 +17,24 @@ final class LinkHarm {
     static String slow(Scene scene) {
         Duration delay = Duration.ofMillis(20 + scene.random().nextInt(100));
         Duration jitter = Duration.ofMillis(1 + scene.random().nextInt(100));
-        return during(scene, all(scene), Link::held, "chunks delayed by at least " + delay.toMillis() + " ms", () -> {
+        return during(scene, all(scene), FaultProxy::delayedChunks, "chunks delayed by at least " + delay.toMillis() + " ms", () -> {
             all(scene).forEach(link -> link.slow(delay, jitter));
             scene.last(2_000, 5_000);
         });
     }
 
     static String narrow(Scene scene) {
-        List<Link> links = scene.cluster().leader().links();
-        return during(scene, links, Link::held, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
-            links.forEach(link -> link.narrow(NARROW_BYTES));
+        List<FaultProxy> links = scene.cluster().leader().proxies();
+        return during(scene, links, FaultProxy::delayedChunks, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
+            links.forEach(link -> link.limitBandwidth(NARROW_BYTES));
             scene.last(2_000, 5_000);
         });
     }
 
     static String reset(Scene scene) {
-        return during(scene, all(scene), Link::resets, "connections reset", () -> {
+        return during(scene, all(scene), FaultProxy::resets, "connections reset", () -> {
             for (int i = 0; i < RESETS; i++) {
-                all(scene).forEach(Link::reset);
+                all(scene).forEach(FaultProxy::reset);
                 scene.last(100, 900);
             }
         });
@@ -42,31 +42,31 @@ final class LinkHarm {
 
     static String dead(Scene scene) {
         Node victim = scene.anyNode();
-        List<Link> links = victim.links();
-        return during(scene, links, Link::swallowed, "bytes to and from " + victim.name() + " discarded", () -> {
-            links.forEach(Link::die);
+        List<FaultProxy> links = victim.proxies();
+        return during(scene, links, FaultProxy::discardedBytes, "bytes to and from " + victim.name() + " discarded", () -> {
+            links.forEach(FaultProxy::blackhole);
             scene.last(2_000, 6_000);
         });
     }
 
     private static String during(
-            Scene scene, List<Link> links, ToLongFunction<Link> count, String what, Runnable harm) {
+            Scene scene, List<FaultProxy> links, ToLongFunction<FaultProxy> count, String what, Runnable harm) {
         long before = links.stream().mapToLong(count).sum();
         try {
             harm.run();
         } finally {
-            all(scene).forEach(Link::heal);
+            all(scene).forEach(FaultProxy::heal);
         }
         long bitten = links.stream().mapToLong(count).sum() - before;
         if (bitten == 0) {
-            throw new NoBiteException("0 " + what + ": the fault had no effect");
+            throw new IneffectiveFaultException("0 " + what + ": the fault had no effect");
         }
         return bitten + " " + what;
     }
 
-    private static List<Link> all(Scene scene) {
+    private static List<FaultProxy> all(Scene scene) {
         return scene.cluster().live().stream()
-                .flatMap(node -> node.links().stream())
+                .flatMap(node -> node.proxies().stream())
                 .toList();
     }
 }

@@ -45,7 +45,7 @@ final class Members {
     static void replace(Cluster cluster, Node node) {
         remove(cluster, node);
         node.wipe();
-        node.joinAnew();
+        node.configureToJoin();
         node.start();
         join(cluster, node);
     }

@@ -3,7 +3,7 @@ package dev.store.jepsen.nemesis;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MembersRequest;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class MoveHarm {
         victim.start();
         scene.cluster().awaitReady(Scene.HEAL);
         if (Files.exists(before)) {
-            throw new NoBiteException(before + " still exists after the move: the fault had no effect");
+            throw new IneffectiveFaultException(before + " still exists after the move: the fault had no effect");
         }
         return victim.name() + " serves from " + victim.data().getFileName() + ", and " + before.getFileName()
                 + " no longer exists";
@@ -52,7 +52,7 @@ final class MoveHarm {
         scene.cluster().awaitReady(Scene.HEAL);
         Set<String> now = endpoints(victims);
         if (now.stream().anyMatch(before::contains)) {
-            throw new NoBiteException(
+            throw new IneffectiveFaultException(
                     "addresses " + now + " overlap the previous addresses " + before + ": the fault had no effect");
         }
         Await.until(Scene.HEAL, "members at " + now + " instead of " + before, () -> {

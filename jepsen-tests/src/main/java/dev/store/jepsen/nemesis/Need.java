@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Disk;
-import dev.store.jepsen.cluster.Namespaces;
+import dev.store.jepsen.cluster.NamespaceNetwork;
 import dev.store.jepsen.cluster.Shim;
+import dev.store.jepsen.cluster.SimulatedDisk;
 
 /** A capability that a fault requires of the machine and the cluster. */
 public enum Need {
@@ -18,9 +18,9 @@ public enum Need {
     /** The reason why this capability is unavailable on this machine, or an empty string if it is available. */
     public String obstacle() {
         return switch (this) {
-            case NAMESPACES -> Namespaces.obstacle();
-            case DISKS -> Disk.obstacle();
-            case SHIMS -> Shim.obstacle();
+            case NAMESPACES -> NamespaceNetwork.unavailableReason();
+            case DISKS -> SimulatedDisk.unavailableReason();
+            case SHIMS -> Shim.unavailableReason();
             case LINKS -> "";
         };
     }

@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import dev.store.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class Nemesis {
      * Restarts the nodes that have shut themselves down, for example after detecting corruption late, and waits until
      * the cluster is healthy.
      *
-     * @throws RigException if a node exited although no fault explains it, or the cluster does not recover
+     * @throws HarnessException if a node exited although no fault explains it, or the cluster does not recover
      */
     public void mend() {
         for (Node node : scene.cluster().nodes()) {
@@ -45,7 +45,7 @@ public final class Nemesis {
                 continue;
             }
             if (!mayStop) {
-                throw new RigException(node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
+                throw new HarnessException(node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
             }
             log.add(node.name() + " had shut itself down: " + FileHarm.restart(scene.cluster(), node));
         }
@@ -67,7 +67,7 @@ public final class Nemesis {
             worker.ok(null, facts);
             log.add(fault.word() + ": " + proof + "; cluster recovered after "
                     + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
-        } catch (RigException e) {
+        } catch (HarnessException e) {
             worker.info(String.valueOf(e.getMessage()), Map.of());
             throw e;
         }

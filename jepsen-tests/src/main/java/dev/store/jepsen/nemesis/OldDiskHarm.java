@@ -5,8 +5,8 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class OldDiskHarm {
         behind.forEach(Node::start);
         Optional<Node> leader = leaderWithin(cluster);
         if (leader.isPresent()) {
-            throw new RigException(leader.get() + " became leader with the old disk of " + replaced.name()
+            throw new HarnessException(leader.get() + " became leader with the old disk of " + replaced.name()
                     + " and without revision " + revision + ", which was acknowledged");
         }
         String end = replaced.isRunning() ? "found no leader" : "exited with code " + replaced.awaitExit(Scene.HEAL);
@@ -72,7 +72,7 @@ final class OldDiskHarm {
         PutRequest put = PutRequest.newBuilder()
                 .setPut(Put.newBuilder().setKey(KEY).setValue(KEY))
                 .build();
-        return Await.answer(
+        return Await.value(
                 Scene.HEAL,
                 "a put on a bare majority",
                 () -> Optional.of(cluster.awaitLeader(Scene.HEAL)
@@ -86,7 +86,7 @@ final class OldDiskHarm {
     private static Optional<Node> leaderWithin(Cluster cluster) {
         long end = System.nanoTime() + ELECTIONS.toNanos();
         while (System.nanoTime() < end) {
-            Await.pass(Duration.ofMillis(200));
+            Await.sleep(Duration.ofMillis(200));
             for (Node node : cluster.live()) {
                 if (leads(node)) {
                     return Optional.of(node);

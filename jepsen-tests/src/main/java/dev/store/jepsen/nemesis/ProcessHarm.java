@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.HarnessException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import java.time.Duration;
 import java.util.List;
 
@@ -61,7 +61,7 @@ final class ProcessHarm {
             int code = node.terminate(TERMINATION);
             proof.append(' ').append(node.name()).append(':').append(code);
             if (code != 0) {
-                throw new RigException(node + " exited with code " + code
+                throw new HarnessException(node + " exited with code " + code
                         + " on SIGTERM (expected: 0); the last lines of its log:\n" + node.logTail(20));
             }
             node.start();
@@ -92,7 +92,7 @@ final class ProcessHarm {
     private static String gone(List<Node> victims) {
         for (Node victim : victims) {
             if (victim.isRunning()) {
-                throw new NoBiteException(victim + " is still running after SIGKILL: the fault had no effect");
+                throw new IneffectiveFaultException(victim + " is still running after SIGKILL: the fault had no effect");
             }
         }
         return names(victims) + " killed";
@@ -104,7 +104,7 @@ final class ProcessHarm {
 
     private static void requireSilence(Node victim) {
         if (Scene.answers(victim)) {
-            throw new NoBiteException(victim + " responds while paused: the fault had no effect");
+            throw new IneffectiveFaultException(victim + " responds while paused: the fault had no effect");
         }
     }
 }

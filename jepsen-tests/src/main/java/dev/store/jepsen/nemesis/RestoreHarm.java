@@ -2,8 +2,8 @@ package dev.store.jepsen.nemesis;
 
 import dev.store.jepsen.checker.Restores;
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import dev.store.jepsen.cluster.StoreCommand;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +19,8 @@ final class RestoreHarm {
         Cluster cluster = scene.cluster();
         List<Node> nodes = scene.shuffled();
         String name = "restored-" + scene.random().nextInt(1_000_000);
-        Path file = cluster.folder().resolve(name + ".store");
-        StoreCommand store = cluster.command(cluster.folder());
+        Path file = cluster.directory().resolve(name + ".store");
+        StoreCommand store = cluster.command(cluster.directory());
         scene.moments().mark(Restores.SAVING);
         run(store, "snapshot", "save", file.toString());
         scene.last(500, 2_500);
@@ -29,7 +29,7 @@ final class RestoreHarm {
         nodes.forEach(Node::kill);
         for (Node node : nodes) {
             node.wipe();
-            node.joinAnew();
+            node.configureToJoin();
             node.set("cluster.name", name);
         }
         Node first = nodes.get(0);
@@ -56,7 +56,7 @@ final class RestoreHarm {
     private static void run(StoreCommand store, String... arguments) {
         StoreCommand.Result result = store.run(arguments);
         if (result.exitCode() != 0) {
-            throw new RigException("store " + String.join(" ", arguments) + " exited with code " + result.exitCode()
+            throw new HarnessException("store " + String.join(" ", arguments) + " exited with code " + result.exitCode()
                     + " (expected: 0): " + result.output());
         }
     }

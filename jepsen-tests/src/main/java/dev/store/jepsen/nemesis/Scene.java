@@ -40,12 +40,12 @@ record Scene(Cluster cluster, Random random, Moments moments) {
 
     /** Keeps a fault active by sleeping for a random time in this range. */
     void last(int fromMs, int toMs) {
-        Await.pass(Duration.ofMillis(fromMs + random.nextInt(toMs - fromMs)));
+        Await.sleep(Duration.ofMillis(fromMs + random.nextInt(toMs - fromMs)));
     }
 
     /** Waits until a different node is the leader, and returns a description for the fault log. */
     String anotherLeads(Node before) {
-        Node now = Await.answer(HEAL, "a leader other than " + before, () -> {
+        Node now = Await.value(HEAL, "a leader other than " + before, () -> {
             Node found = cluster.awaitLeader(HEAL);
             return found == before ? Optional.empty() : Optional.of(found);
         });

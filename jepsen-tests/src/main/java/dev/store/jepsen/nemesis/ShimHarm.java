@@ -1,7 +1,7 @@
 package dev.store.jepsen.nemesis;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.Shim;
 import java.time.Duration;
@@ -110,7 +110,7 @@ final class ShimHarm {
 
     private static String bitten(long before, long after, String what) {
         if (after == before) {
-            throw new NoBiteException("0 " + what + ": the fault had no effect");
+            throw new IneffectiveFaultException("0 " + what + ": the fault had no effect");
         }
         return (after - before) + " " + what;
     }

@@ -3,7 +3,7 @@ package dev.store.jepsen.nemesis;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,27 +39,27 @@ final class WatchOutput {
      * @param written the revisions of acknowledged puts, in order; attempts without a response may have added others
      * @param lines its complete output
      * @return a description of the events that it received
-     * @throws RigException if an event is duplicated, out of order or missing, unless the watcher reported that the
+     * @throws HarnessException if an event is duplicated, out of order or missing, unless the watcher reported that the
      *     remaining events were compacted
      */
     static String judge(String watcher, List<Long> written, List<String> lines) {
         List<Long> told = revisions(lines);
         for (int i = 1; i < told.size(); i++) {
             if (told.get(i) <= told.get(i - 1)) {
-                throw new RigException(watcher + " received revision " + told.get(i) + " after " + told.get(i - 1));
+                throw new HarnessException(watcher + " received revision " + told.get(i) + " after " + told.get(i - 1));
             }
         }
         long last = last(told);
         for (long revision : written) {
             if (revision <= last && !told.contains(revision)) {
-                throw new RigException(watcher + " missed revision " + revision + ", but received " + last);
+                throw new HarnessException(watcher + " missed revision " + revision + ", but received " + last);
             }
         }
         if (last >= last(written)) {
             return watcher + " received all " + written.size() + " revisions";
         }
         if (lines.stream().noneMatch(line -> line.contains("\"COMPACTED\""))) {
-            throw new RigException(watcher + " stopped at revision " + last + " of " + last(written) + ": "
+            throw new HarnessException(watcher + " stopped at revision " + last + " of " + last(written) + ": "
                     + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
         }
         return watcher + " received all revisions up to " + last + " and then a compaction error,";

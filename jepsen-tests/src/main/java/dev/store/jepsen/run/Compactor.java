@@ -45,7 +45,7 @@ final class Compactor implements AutoCloseable {
     public void close() {
         stopped = true;
         try {
-            thread.join(Await.PATIENCE.toMillis());
+            thread.join(Await.TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -54,7 +54,7 @@ final class Compactor implements AutoCloseable {
     private void run() {
         long last = 0;
         while (!stopped) {
-            Await.pass(EVERY);
+            Await.sleep(EVERY);
             long revision = safe.get() - BEHIND;
             if (revision > last + BEHIND) {
                 compact(revision);

@@ -38,7 +38,7 @@ final class Progress implements AutoCloseable {
 
     private void run() {
         for (int second = EVERY_SECONDS; ; second += EVERY_SECONDS) {
-            Await.pass(Duration.ofSeconds(EVERY_SECONDS));
+            Await.sleep(Duration.ofSeconds(EVERY_SECONDS));
             if (stopped) {
                 return;
             }

@@ -2,9 +2,9 @@ package dev.store.jepsen.run;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.MemberHashes;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import dev.store.jepsen.history.Recorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.FaultGroup;
@@ -75,9 +75,9 @@ final class Round implements AutoCloseable {
         population.start(random);
         compactor.start();
         progress.start();
-        Await.pass(BEFORE);
+        Await.sleep(BEFORE);
         hurt();
-        Await.pass(AFTER);
+        Await.sleep(AFTER);
         laps.end("traffic");
         compactor.close();
         lanes.forEach(Lane::endTraffic);
@@ -89,7 +89,7 @@ final class Round implements AutoCloseable {
         worker.invoke("compare-members", null, Map.of());
         try {
             worker.ok(MemberHashes.requireEqual(cluster, HEAL), Map.of());
-        } catch (RigException e) {
+        } catch (HarnessException e) {
             worker.fail(String.valueOf(e.getMessage()), Map.of());
         }
         laps.end("last reads");
@@ -115,7 +115,7 @@ final class Round implements AutoCloseable {
                 : 0;
         for (int struck = 0; struck < owed || System.nanoTime() < end; struck++) {
             if (cell.faults().faults().isEmpty()) {
-                Await.pass(Duration.ofNanos(end - System.nanoTime()));
+                Await.sleep(Duration.ofNanos(end - System.nanoTime()));
                 return;
             }
             if (turn.isEmpty()) {
@@ -128,7 +128,7 @@ final class Round implements AutoCloseable {
             progress.during("");
             // Pause between faults, but not past the end of the run, where the AFTER pause follows.
             long pause = Duration.ofMillis(500 + random.nextInt(1_500)).toNanos();
-            Await.pass(Duration.ofNanos(Math.min(pause, Math.max(0, end - System.nanoTime()))));
+            Await.sleep(Duration.ofNanos(Math.min(pause, Math.max(0, end - System.nanoTime()))));
         }
     }
 
@@ -139,7 +139,7 @@ final class Round implements AutoCloseable {
         for (Lane lane : lanes) {
             try {
                 lane.close();
-            } catch (RigException e) {
+            } catch (HarnessException e) {
                 // play has already thrown this exception, or a more informative one.
             }
         }

@@ -3,14 +3,14 @@ package dev.store.jepsen.run;
 import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.cluster.ClusterSpec;
 import dev.store.jepsen.cluster.Distribution;
-import dev.store.jepsen.cluster.Encryption;
-import dev.store.jepsen.cluster.Layout;
-import dev.store.jepsen.cluster.Leftovers;
-import dev.store.jepsen.cluster.Namespaces;
-import dev.store.jepsen.cluster.NoBiteException;
+import dev.store.jepsen.cluster.HarnessException;
+import dev.store.jepsen.cluster.IneffectiveFaultException;
+import dev.store.jepsen.cluster.LeftoverCleanup;
+import dev.store.jepsen.cluster.NamespaceNetwork;
 import dev.store.jepsen.cluster.PreparedState;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.TlsConfig;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.Recorder;
 import dev.store.jepsen.nemesis.FaultGroup;
@@ -63,7 +63,7 @@ public final class Runner {
 
     /** Removes the leftovers of killed runs, and prints what it removed. */
     public void prepare() {
-        List<String> removed = Leftovers.remove();
+        List<String> removed = LeftoverCleanup.remove();
         if (!removed.isEmpty()) {
             out.println("removed leftovers of killed runs: " + removed);
         }
@@ -95,8 +95,8 @@ public final class Runner {
             }
             laps.end("start");
             status = play(new Round(cells, cluster, recorder, histories, out), laps, reasons, faults);
-            cells.forEach(cell -> cluster.keepLogs(folders.apply(cell)));
-        } catch (RigException e) {
+            cells.forEach(cell -> cluster.saveLogs(folders.apply(cell)));
+        } catch (HarnessException e) {
             status = Outcome.Status.INVALID_RUN;
             reasons.add("the cluster did not start: " + e.getMessage());
         }
@@ -160,10 +160,10 @@ public final class Runner {
         try {
             round.play(laps);
             return Outcome.Status.VALID;
-        } catch (NoBiteException e) {
+        } catch (IneffectiveFaultException e) {
             reasons.add(String.valueOf(e.getMessage()));
             return Outcome.Status.INVALID_RUN;
-        } catch (RigException e) {
+        } catch (HarnessException e) {
             reasons.add("the cluster misbehaved: " + e.getMessage());
             return Outcome.Status.VIOLATION;
         } finally {
@@ -210,16 +210,16 @@ public final class Runner {
         return unknown ? Outcome.Status.INVALID_RUN : Outcome.Status.VALID;
     }
 
-    private Layout layout(Cell cell) {
+    private ClusterSpec layout(Cell cell) {
         Set<Need> needs = cell.faults().needs();
-        boolean apart = namespaces && Namespaces.obstacle().isEmpty();
+        boolean apart = namespaces && NamespaceNetwork.unavailableReason().isEmpty();
         Size size = cell.size();
         Map<String, String> all = new HashMap<>(SETTINGS);
         all.put("client.max-connections", Integer.toString(CONNECTIONS + size.clients()));
         if (cell.tls()) {
-            all.putAll(Encryption.settings());
+            all.putAll(TlsConfig.settings());
         }
-        return new Layout(
+        return new ClusterSpec(
                 cell.nodes(),
                 all,
                 apart || needs.contains(Need.NAMESPACES),

@@ -1,7 +1,7 @@
 package dev.store.jepsen.seed;
 
 import dev.store.jepsen.cluster.Distribution;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ public record Models(Path folder, List<Path> patches) {
         Distribution distribution = Distribution.find();
         Path tests = distribution.home().resolve("store-server/target/test-classes");
         if (!Files.isDirectory(tests)) {
-            throw new RigException(
+            throw new HarnessException(
                     "no " + tests + " (expected: compiled tests; run mvn package, not with" + " -Dmaven.test.skip)");
         }
         List<Path> first = new ArrayList<>(patches);
@@ -64,13 +64,13 @@ public record Models(Path folder, List<Path> patches) {
                     throw new IllegalArgumentException(
                             "--only: " + faces + " (expected: a pattern that matches a model's name)");
                 default ->
-                    throw new RigException("the models exited with code " + code + "; see " + folder + "/log.txt");
+                    throw new HarnessException("the models exited with code " + code + "; see " + folder + "/log.txt");
             };
         } catch (IOException e) {
-            throw new RigException("cannot run the models in " + folder, e);
+            throw new HarnessException("cannot run the models in " + folder, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while the models ran", e);
+            throw new HarnessException("interrupted while the models ran", e);
         }
     }
 
@@ -80,7 +80,7 @@ public record Models(Path folder, List<Path> patches) {
         try {
             return Long.parseLong(Files.readString(next).strip());
         } catch (IOException e) {
-            throw new RigException("cannot read " + next, e);
+            throw new HarnessException("cannot read " + next, e);
         }
     }
 }

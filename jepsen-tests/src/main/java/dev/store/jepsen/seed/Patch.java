@@ -1,7 +1,7 @@
 package dev.store.jepsen.seed;
 
 import dev.store.jepsen.cluster.Distribution;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ final class Patch {
         Distribution distribution = Distribution.find();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new RigException("seeded bugs need a JDK, but this is a JRE");
+            throw new HarnessException("seeded bugs need a JDK, but this is a JRE");
         }
         Path classes = folder.resolve("classes");
         StringWriter messages = new StringWriter();
@@ -53,7 +53,7 @@ final class Patch {
                             files.getJavaFileObjectsFromPaths(sources))
                     .call();
             if (!compiled) {
-                throw new RigException("a seeded bug does not compile: " + messages);
+                throw new HarnessException("a seeded bug does not compile: " + messages);
             }
             return classes;
         } catch (IOException e) {
@@ -82,7 +82,7 @@ final class Patch {
     static String apply(Edit edit, String text) {
         int at = text.indexOf(edit.before());
         if (at < 0 || text.indexOf(edit.before(), at + 1) >= 0) {
-            throw new RigException(edit.file() + " does not contain \"" + edit.before()
+            throw new HarnessException(edit.file() + " does not contain \"" + edit.before()
                     + "\" exactly once; update the seeded bug to match the source");
         }
         return text.replace(edit.before(), edit.after());

@@ -1,6 +1,6 @@
 package dev.store.jepsen.seed;
 
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.run.Cell;
 import dev.store.jepsen.run.Outcome;
 import dev.store.jepsen.run.Runner;
@@ -107,7 +107,7 @@ public final class SeededBugs {
         try {
             return new Catch(name, !held, (int) (models.next(bug.face()) - seed), Files.readString(output));
         } catch (IOException e) {
-            throw new RigException("cannot read " + output, e);
+            throw new HarnessException("cannot read " + output, e);
         }
     }
 

@@ -99,7 +99,7 @@ public final class AccessWorkload extends ClientsWorkload {
      * succeeded.
      */
     private void surely(Consumer<AccessGrpc.AccessBlockingStub> change) {
-        Await.until(Await.PATIENCE, "the setup of access control", () -> {
+        Await.until(Await.TIMEOUT, "the setup of access control", () -> {
             try {
                 change.accept(access(nodes.get(random.nextInt(nodes.size())).client()));
                 return true;

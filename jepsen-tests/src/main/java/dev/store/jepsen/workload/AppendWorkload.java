@@ -71,7 +71,7 @@ public final class AppendWorkload extends ClientsWorkload {
         long last = elements.get() / PER_KEY + ACTIVE;
         for (long i = 0; i <= last; i++) {
             List<Mop> mops = List.of(new Mop(PREFIX + i, 0));
-            Await.until(Await.PATIENCE, "the final read of a list", () -> caller.look(
+            Await.until(Await.TIMEOUT, "the final read of a list", () -> caller.look(
                             "txn", arguments(mops), Map.of(), client -> run(client, mops))
                     .isPresent());
         }

@@ -10,8 +10,8 @@ import dev.store.api.configuration.Published;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.StableEndpoints;
 import dev.store.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
     private static final Duration LOCK_TTL = Duration.ofSeconds(10);
     private static final Duration TOLD = Duration.ofSeconds(90);
 
-    private final Fronts fronts;
+    private final StableEndpoints fronts;
     private final List<Application> applications = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicLong numbers = new AtomicLong();
@@ -49,7 +49,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
 
     public ApplicationWorkload(List<Node> nodes, Recorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("application", APPLICATIONS, 15));
-        this.fronts = new Fronts(nodes);
+        this.fronts = new StableEndpoints(nodes);
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
             Await.until(TOLD, "the final registration by " + application.name(), () -> register(application, calls));
         }
         Application asked = applications.get(0);
-        List<Object> elements = Await.answer(TOLD, "the final read", () -> read(asked, calls));
+        List<Object> elements = Await.value(TOLD, "the final read", () -> read(asked, calls));
         String content = asked.store().config().get(Application.ENTRY).join().text();
         for (Application application : applications) {
             String name = application.name();
@@ -213,7 +213,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
         HeldLock held = granted.get();
         int looks = mine.nextInt(8);
         for (int i = 0; i < looks && !held.lost().isDone(); i++) {
-            Await.pass(Duration.ofMillis(250));
+            Await.sleep(Duration.ofMillis(250));
             Optional<Boolean> unused = calls.call(
                     "verify",
                     held.token(),

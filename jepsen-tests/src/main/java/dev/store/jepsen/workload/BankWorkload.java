@@ -50,8 +50,8 @@ public final class BankWorkload extends ClientsWorkload {
         for (int i = 0; i < ACCOUNTS; i++) {
             txn.addThen(TxnOp.newBuilder().setPut(put(i, TOTAL / ACCOUNTS)));
         }
-        first = Await.answer(
-                Await.PATIENCE,
+        first = Await.value(
+                Await.TIMEOUT,
                 "the creation of the accounts",
                 () -> java.util.Optional.of(nodes.get(0)
                         .client()

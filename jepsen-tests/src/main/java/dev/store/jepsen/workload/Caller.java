@@ -106,7 +106,7 @@ final class Caller {
             } else {
                 worker.info(what, where);
             }
-            Await.pass(AFTER_FAILURE);
+            Await.sleep(AFTER_FAILURE);
             return Optional.empty();
         }
     }

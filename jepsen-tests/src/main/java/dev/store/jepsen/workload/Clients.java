@@ -1,7 +1,7 @@
 package dev.store.jepsen.workload;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,17 +45,17 @@ final class Clients implements AutoCloseable {
         stopped = true;
         for (Thread thread : threads) {
             try {
-                thread.join(Await.PATIENCE.toMillis());
+                thread.join(Await.TIMEOUT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
             if (thread.isAlive()) {
-                throw new RigException(thread.getName() + " did not stop within " + Await.PATIENCE);
+                throw new HarnessException(thread.getName() + " did not stop within " + Await.TIMEOUT);
             }
         }
         Throwable thrown = failure.get();
         if (thrown != null) {
-            throw new RigException("a client failed: " + thrown, thrown);
+            throw new HarnessException("a client failed: " + thrown, thrown);
         }
     }
 
@@ -63,7 +63,7 @@ final class Clients implements AutoCloseable {
         try {
             while (!stopped) {
                 turn.run();
-                Await.pass(pause);
+                Await.sleep(pause);
             }
         } catch (RuntimeException | Error e) {
             failure.compareAndSet(null, e);

@@ -67,7 +67,7 @@ abstract class ClientsWorkload implements Workload {
     final void lastReads(String f, Function<NodeClient, Caller.Answer> read) {
         Caller caller = newCaller(random);
         for (int i = 0; i < nodes.size(); i++) {
-            Await.until(Await.PATIENCE, "a final " + f, () -> caller.look(f, null, Map.of(), read)
+            Await.until(Await.TIMEOUT, "a final " + f, () -> caller.look(f, null, Map.of(), read)
                     .isPresent());
         }
     }

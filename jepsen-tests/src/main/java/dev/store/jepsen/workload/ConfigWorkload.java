@@ -4,8 +4,8 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.Published;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.StableEndpoints;
 import dev.store.jepsen.history.Recorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ConfigWorkload extends ClientsWorkload {
     private static final int CLIENTS = 5;
     private static final int SUBSCRIBERS = 6;
 
-    private final Fronts fronts;
+    private final StableEndpoints fronts;
     private final List<StoreClient> stores = new ArrayList<>();
     private final List<ConfigFollower> followers = new ArrayList<>();
     private final AtomicLong contents = new AtomicLong();
@@ -33,7 +33,7 @@ public final class ConfigWorkload extends ClientsWorkload {
 
     public ConfigWorkload(List<Node> nodes, Recorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("config", CLIENTS, 15));
-        this.fronts = new Fronts(nodes);
+        this.fronts = new StableEndpoints(nodes);
         for (int i = 0; i < ENTRIES; i++) {
             newest[i] = new AtomicLong();
         }
@@ -67,14 +67,14 @@ public final class ConfigWorkload extends ClientsWorkload {
         for (int entry = 0; entry < ENTRIES; entry++) {
             int last = entry;
             Await.until(
-                    Await.PATIENCE, "the final publication", () -> publish(stores.get(0), calls, last, asked -> asked)
+                    Await.TIMEOUT, "the final publication", () -> publish(stores.get(0), calls, last, asked -> asked)
                             .isPresent());
         }
         for (int i = 0; i < SUBSCRIBERS; i++) {
             ConfigFollower follower = followers.get(i);
             long wanted = newest[i % ENTRIES].get();
             Await.until(
-                    Await.PATIENCE, "version " + wanted + " at subscriber " + i, () -> follower.version() >= wanted);
+                    Await.TIMEOUT, "version " + wanted + " at subscriber " + i, () -> follower.version() >= wanted);
             follower.close();
             calls.note(
                     "subscription",

@@ -7,8 +7,8 @@ import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.Observation;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.StableEndpoints;
 import dev.store.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class ElectionWorkload extends ClientsWorkload {
     private static final int CLIENTS = 5;
     private static final int OBSERVERS = 3;
 
-    private final Fronts fronts;
+    private final StableEndpoints fronts;
     private final List<StoreClient> stores = new ArrayList<>();
     private final List<Observation> observations = new ArrayList<>();
     private final List<List<Object>> seen = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class ElectionWorkload extends ClientsWorkload {
 
     public ElectionWorkload(List<Node> nodes, Recorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("election", CLIENTS, 5));
-        this.fronts = new Fronts(nodes);
+        this.fronts = new StableEndpoints(nodes);
     }
 
     @Override
@@ -68,8 +68,8 @@ public final class ElectionWorkload extends ClientsWorkload {
     public void finish() {
         // Elect one final leader, which all observers must eventually see.
         String owner = "last";
-        HeldLock last = Await.answer(
-                Await.PATIENCE,
+        HeldLock last = Await.value(
+                Await.TIMEOUT,
                 "the final leader",
                 () -> java.util.Optional.of(store().locks()
                         .lock(LockSpec.exclusive(NAME).owner(owner).atMost(Duration.ofSeconds(20)))
@@ -77,7 +77,7 @@ public final class ElectionWorkload extends ClientsWorkload {
         Recorder.Worker worker = recorder.worker();
         for (int i = 0; i < observations.size(); i++) {
             List<Object> sights = seen.get(i);
-            Await.until(Await.PATIENCE, "the final leader at each observer", () -> {
+            Await.until(Await.TIMEOUT, "the final leader at each observer", () -> {
                 synchronized (sights) {
                     return sights.contains(List.of(last.token(), owner));
                 }
@@ -109,7 +109,7 @@ public final class ElectionWorkload extends ClientsWorkload {
                         .atMost(Duration.ofSeconds(3)));
         if (mine.nextInt(4) == 0) {
             // Simulates an application's own timeout. A candidate that cancels must neither lead nor block others.
-            Await.pass(Duration.ofMillis(mine.nextInt(150)));
+            Await.sleep(Duration.ofMillis(mine.nextInt(150)));
             asked.cancel(true);
         }
         HeldLock held;
@@ -130,7 +130,7 @@ public final class ElectionWorkload extends ClientsWorkload {
             return;
         }
         worker.ok(held.token(), Map.of("token", held.token()));
-        Await.pass(Duration.ofMillis(mine.nextInt(100)));
+        Await.sleep(Duration.ofMillis(mine.nextInt(100)));
         worker.invoke("unlock", held.token(), Map.of("key", NAME));
         held.close();
         worker.ok(held.token(), Map.of());

@@ -26,7 +26,7 @@ final class Fickle {
         if (mine.nextBoolean()) {
             return asked.orTimeout(1L + mine.nextInt(300), TimeUnit.MILLISECONDS);
         }
-        Await.pass(Duration.ofMillis(mine.nextInt(100)));
+        Await.sleep(Duration.ofMillis(mine.nextInt(100)));
         asked.cancel(true);
         return asked;
     }
@@ -46,7 +46,7 @@ final class Fickle {
      */
     static void awaitNobody(List<StoreClient> stores, List<String> locks, Duration ttl, Duration patience) {
         List<HeldLock> kept = stores.stream()
-                .map(store -> Await.answer(
+                .map(store -> Await.value(
                         patience,
                         "a lease",
                         () -> answer(store.locks()

@@ -66,7 +66,7 @@ public final class KvProcess {
 
     /** Retries a put until it is acknowledged, for example across an election. Each attempt is a separate operation. */
     public long writeUntilAcknowledged(Node node, String key, String value) {
-        return Await.answer(Await.PATIENCE, "an acknowledged put at " + node, () -> write(node, key, value));
+        return Await.value(Await.TIMEOUT, "an acknowledged put at " + node, () -> write(node, key, value));
     }
 
     /** Deletes a key. Returns the revision if the deletion was acknowledged. */

@@ -33,12 +33,12 @@ public final class LeaseWorkload extends ClientsWorkload {
         }
         int renewals = granted ? mine.nextInt(6) : 0;
         for (int i = 0; i < renewals && !stopped(); i++) {
-            Await.pass(Duration.ofMillis(mine.nextInt((int) ttl)));
+            Await.sleep(Duration.ofMillis(mine.nextInt((int) ttl)));
             if (owner.keepAlive(node(mine), KEEPALIVE).equals(java.util.Optional.of(0L))) {
                 break;
             }
         }
-        owner.awaitGone(() -> node(mine), Await.PATIENCE);
+        owner.awaitGone(() -> node(mine), Await.TIMEOUT);
     }
 
     private Node node(Random mine) {

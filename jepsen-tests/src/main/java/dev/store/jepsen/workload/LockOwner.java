@@ -8,7 +8,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
+import dev.store.jepsen.cluster.StableEndpoints;
 import dev.store.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ final class LockOwner implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofMillis(2_500);
 
-    private final Fronts fronts;
+    private final StableEndpoints fronts;
     private final Recorder recorder;
     private final StoreCalls calls;
     private final Random mine;
@@ -40,7 +40,7 @@ final class LockOwner implements AutoCloseable {
      *
      * @param resources the external resource that each lock protects
      */
-    LockOwner(Fronts fronts, Recorder recorder, Random mine, Map<String, FencedResource> resources) {
+    LockOwner(StableEndpoints fronts, Recorder recorder, Random mine, Map<String, FencedResource> resources) {
         this.fronts = fronts;
         this.recorder = recorder;
         this.calls = new StoreCalls(recorder);
@@ -87,7 +87,7 @@ final class LockOwner implements AutoCloseable {
         if (alone) {
             work(held, dies);
         } else {
-            Await.pass(Duration.ofMillis(mine.nextInt(200)));
+            Await.sleep(Duration.ofMillis(mine.nextInt(200)));
         }
         if (!dies) {
             Optional<Long> unusedToo = calls.call(
@@ -178,7 +178,7 @@ final class LockOwner implements AutoCloseable {
                         .map(value -> Long.parseLong(value.substring(value.indexOf(':') + 1)))
                         .orElse(0L));
         long outside = resource.read(held.token());
-        Await.pass(Duration.ofMillis(mine.nextInt(dies ? (int) (2 * TTL.toMillis()) : 60)));
+        Await.sleep(Duration.ofMillis(mine.nextInt(dies ? (int) (2 * TTL.toMillis()) : 60)));
         count.ifPresent(seen -> {
             Bytes value = Bytes.of(held.token() + ":" + (seen + 1));
             var unused = calls.call(

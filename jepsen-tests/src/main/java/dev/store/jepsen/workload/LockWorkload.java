@@ -2,8 +2,8 @@ package dev.store.jepsen.workload;
 
 import dev.store.api.locks.LockSpec;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.StableEndpoints;
 import dev.store.jepsen.history.Recorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class LockWorkload extends ClientsWorkload {
 
     private final int permits;
     private final List<String> names;
-    private final Fronts fronts;
+    private final StableEndpoints fronts;
     private final List<LockOwner> owners = new ArrayList<>();
     private final Map<String, FencedResource> resources = new ConcurrentHashMap<>();
 
@@ -33,7 +33,7 @@ public final class LockWorkload extends ClientsWorkload {
         this.names = permits == 1
                 ? IntStream.range(0, LOCKS).mapToObj(number -> "lock/" + number).toList()
                 : List.of("semaphore/0");
-        this.fronts = new Fronts(nodes);
+        this.fronts = new StableEndpoints(nodes);
     }
 
     @Override
@@ -48,7 +48,7 @@ public final class LockWorkload extends ClientsWorkload {
 
     @Override
     public void finish() {
-        Fickle.awaitNobody(owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.PATIENCE);
+        Fickle.awaitNobody(owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.TIMEOUT);
     }
 
     @Override

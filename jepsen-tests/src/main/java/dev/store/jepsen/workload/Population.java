@@ -11,9 +11,9 @@ import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
 import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
-import dev.store.jepsen.cluster.RigException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -159,7 +159,7 @@ public final class Population implements AutoCloseable {
 
         synchronized boolean isUpToDate() {
             if (backwards) {
-                throw new RigException(this + " received events out of order");
+                throw new HarnessException(this + " received events out of order");
             }
             return seen >= wanted;
         }

@@ -8,9 +8,9 @@ import dev.store.api.discovery.ServiceQuery;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Fronts;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.StableEndpoints;
 import dev.store.jepsen.history.Recorder;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class RegistryWorkload extends ClientsWorkload {
     private static final int STORES = 4;
     private static final String GIVEN_UP = "given-up";
 
-    private final Fronts fronts;
+    private final StableEndpoints fronts;
     private final StoreClient[] stores = new StoreClient[STORES];
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<RegisteredInstance> unwanted = new ConcurrentLinkedQueue<>();
@@ -44,7 +44,7 @@ public final class RegistryWorkload extends ClientsWorkload {
 
     public RegistryWorkload(List<Node> nodes, Recorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("registry", CLIENTS, 20));
-        this.fronts = new Fronts(nodes);
+        this.fronts = new StableEndpoints(nodes);
         for (int i = 0; i < STORES; i++) {
             stores[i] = fronts.client().build();
         }
@@ -83,15 +83,15 @@ public final class RegistryWorkload extends ClientsWorkload {
             return;
         }
         // The client sends heartbeats meanwhile.
-        Await.pass(Duration.ofMillis(mine.nextInt((int) (2 * ttl))));
+        Await.sleep(Duration.ofMillis(mine.nextInt((int) (2 * ttl))));
         // Register again, so that the time of the last renewal is in the history.
-        RegisteredInstance last = Await.answer(
-                Await.PATIENCE,
+        RegisteredInstance last = Await.value(
+                Await.TIMEOUT,
                 "the final renewal of instance " + id,
                 () -> register("lease-keepalive", store, registration, ttl, calls, facts));
         last.letGo();
         observer.invoke("lease-gone", null, facts);
-        Await.until(Await.PATIENCE, "the expiry of instance " + id, () -> !passes(store(mine), service));
+        Await.until(Await.TIMEOUT, "the expiry of instance " + id, () -> !passes(store(mine), service));
         observer.ok(null, Map.of());
         Optional<Boolean> unused =
                 calls.call("deregister", null, Map.of(), last::deregister, found -> Caller.Answer.of(found, Map.of()));
@@ -145,22 +145,22 @@ public final class RegistryWorkload extends ClientsWorkload {
     @Override
     public void finish() {
         for (RegisteredInstance instance : unwanted) {
-            Await.until(Await.PATIENCE, "a response to a deregistration", () -> Fickle.answer(instance.deregister())
+            Await.until(Await.TIMEOUT, "a response to a deregistration", () -> Fickle.answer(instance.deregister())
                     .isPresent());
         }
         for (String id : doubtful) {
-            Await.answer(
-                    Await.PATIENCE,
+            Await.value(
+                    Await.TIMEOUT,
                     "a response to a deregistration",
                     () -> Fickle.answer(stores[0].services().deregister(GIVEN_UP, "machine", id)));
         }
         try {
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "the removal of all instances whose registration was cancelled",
                     () -> left().filter(List::isEmpty).isPresent());
-        } catch (RigException e) {
-            throw new RigException(
+        } catch (HarnessException e) {
+            throw new HarnessException(
                     e.getMessage() + "; remaining: "
                             + left().map(Object::toString).orElse("no response"),
                     e);

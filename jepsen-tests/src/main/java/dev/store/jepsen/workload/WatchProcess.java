@@ -14,8 +14,8 @@ import dev.store.jepsen.checker.HistoryValues;
 import dev.store.jepsen.checker.Timeline;
 import dev.store.jepsen.checker.WatchMessage;
 import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.RigException;
 import dev.store.jepsen.history.Recorder;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -138,14 +138,14 @@ public final class WatchProcess implements AutoCloseable {
             Await.until(limit, "revision " + revision + " at watcher " + name, () -> {
                 synchronized (this) {
                     if (ended != null) {
-                        throw new RigException("watcher " + name + " was cancelled by the server: " + ended);
+                        throw new HarnessException("watcher " + name + " was cancelled by the server: " + ended);
                     }
                     return seen >= revision && !sightings.isEmpty();
                 }
             });
-        } catch (RigException e) {
+        } catch (HarnessException e) {
             // Describe the watcher's state now, not when the wait began.
-            throw new RigException(e.getMessage() + " (" + this + ")", e);
+            throw new HarnessException(e.getMessage() + " (" + this + ")", e);
         }
     }
 
@@ -172,7 +172,7 @@ public final class WatchProcess implements AutoCloseable {
     /** Reads all changes under a prefix from the MVCC history of one node. */
     public static Timeline timeline(Node node, String prefix, long from, long until) {
         try (WatchProcess watcher = new WatchProcess("timeline", prefix, from, () -> node)) {
-            watcher.awaitRevision(until, Await.PATIENCE);
+            watcher.awaitRevision(until, Await.TIMEOUT);
             return new Timeline(watcher.changes());
         }
     }
@@ -267,7 +267,7 @@ public final class WatchProcess implements AutoCloseable {
             if (!pause.isZero()) {
                 stall = Duration.ZERO;
                 note("stalls for " + pause);
-                Await.pass(pause);
+                Await.sleep(pause);
                 note("resumes");
             }
             if (!over.get()) {

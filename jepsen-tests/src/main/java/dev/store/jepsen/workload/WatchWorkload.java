@@ -63,7 +63,7 @@ public final class WatchWorkload implements Workload {
         long until = revision.get();
         Recorder.Worker worker = recorder.worker();
         for (WatchProcess watcher : watchers) {
-            watcher.awaitRevision(until, Await.PATIENCE);
+            watcher.awaitRevision(until, Await.TIMEOUT);
             watcher.close();
             watcher.record(worker, until);
         }

@@ -28,7 +28,7 @@ class NodeClientTest {
     private static final Duration LONGER_THAN_SHARED_THREADS_LIVE = Duration.ofMillis(1_500);
 
     private Server node;
-    private Link link;
+    private FaultProxy link;
 
     @BeforeEach
     void listen() throws IOException {
@@ -37,7 +37,7 @@ class NodeClientTest {
                 .addService(new Chatty())
                 .build()
                 .start();
-        link = Link.open("127.0.0.1", "127.0.0.1", node.getPort());
+        link = FaultProxy.open("127.0.0.1", "127.0.0.1", node.getPort());
     }
 
     @AfterEach
@@ -47,29 +47,29 @@ class NodeClientTest {
     }
 
     @Test
-    void whoTakesLongIsStillToldThatTheNodeIsGoneWhenAllNodesAre() {
+    void aSlowConsumerGetsAnErrorWhenAllNodesAreDown() {
         Slow slow = new Slow();
         NodeClient client = watching(slow);
 
         link.close();
         ManagedChannel channel = (ManagedChannel) client.channel();
         Await.until(
-                Await.PATIENCE, "the loss of the connection", () -> channel.getState(false) != ConnectivityState.READY);
+                Await.TIMEOUT, "the loss of the connection", () -> channel.getState(false) != ConnectivityState.READY);
         client.close();
-        Await.pass(LONGER_THAN_SHARED_THREADS_LIVE);
+        Await.sleep(LONGER_THAN_SHARED_THREADS_LIVE);
         slow.goesOn.complete(null);
 
         assertThat(slow.told.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
     }
 
     @Test
-    void callsToANodeThatIsGoneAreAnsweredWhenAllNodesAre() {
+    void callsFailWithAStatusWhenAllNodesAreDown() {
         Slow first = new Slow();
         NodeClient client = watching(first);
         first.goesOn.complete(null);
         client.close();
         first.told.join();
-        Await.pass(LONGER_THAN_SHARED_THREADS_LIVE);
+        Await.sleep(LONGER_THAN_SHARED_THREADS_LIVE);
 
         Slow later = new Slow();
         client.watch().watch(later);
@@ -108,9 +108,9 @@ class NodeClientTest {
 
     private static final class Chatty extends WatchGrpc.WatchImplBase {
         @Override
-        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
             for (int revision = 1; revision <= 5; revision++) {
-                answers.onNext(WatchResponse.newBuilder().setRevision(revision).build());
+                responses.onNext(WatchResponse.newBuilder().setRevision(revision).build());
             }
             return new StreamObserver<>() {
                 @Override

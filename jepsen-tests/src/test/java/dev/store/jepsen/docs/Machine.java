@@ -3,8 +3,8 @@ package dev.store.jepsen.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.RigException;
-import dev.store.jepsen.cluster.Spawner;
+import dev.store.jepsen.cluster.ChildProcesses;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.StoreCommand.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +42,7 @@ final class Machine implements AutoCloseable {
         }
 
         Result finish() throws InterruptedException {
-            boolean ended = process.waitFor(3 * Await.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            boolean ended = process.waitFor(3 * Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(ended).as("the command exited; its output: %s", output()).isTrue();
             return new Result(process.exitValue(), output());
         }
@@ -50,8 +50,8 @@ final class Machine implements AutoCloseable {
         /** Waits until the process has printed a text, and fails at once if it exits without that. */
         void awaitOutput(String text) {
             try {
-                Await.until(Await.PATIENCE, text, () -> !process.isAlive() || output().contains(text));
-            } catch (RigException e) {
+                Await.until(Await.TIMEOUT, text, () -> !process.isAlive() || output().contains(text));
+            } catch (HarnessException e) {
                 throw new AssertionError(e.getMessage() + "; the process printed:\n" + output(), e);
             }
             assertThat(output()).contains(text);
@@ -132,7 +132,7 @@ final class Machine implements AutoCloseable {
                 "STORE_TIMEOUT", "60s"));
         environment.putAll(variables);
         Path log = Files.createTempFile(root, "output-", ".log");
-        Job job = new Job(Spawner.start(command, home(), log.toFile(), environment), log);
+        Job job = new Job(ChildProcesses.start(command, home(), log.toFile(), environment), log);
         jobs.add(job);
         return job;
     }

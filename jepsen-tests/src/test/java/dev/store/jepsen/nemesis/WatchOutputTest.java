@@ -3,7 +3,7 @@ package dev.store.jepsen.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,14 +31,14 @@ class WatchOutputTest {
     @Test
     void aRevisionThatIsMissingIsNamed() {
         assertThatThrownBy(() -> judge(List.of(4L, 5L, 6L), put(4), put(6)))
-                .isInstanceOf(RigException.class)
+                .isInstanceOf(HarnessException.class)
                 .hasMessageContaining("missed revision 5");
     }
 
     @Test
     void aRevisionThatComesTwiceIsNamed() {
         assertThatThrownBy(() -> judge(List.of(4L, 5L), put(4), put(5), put(5)))
-                .isInstanceOf(RigException.class)
+                .isInstanceOf(HarnessException.class)
                 .hasMessageContaining("revision 5 after 5");
     }
 
@@ -46,7 +46,7 @@ class WatchOutputTest {
     void whoEndsEarlyMustSayThatTheRestWasCompacted() {
         assertThat(judge(List.of(4L, 9L), put(4), COMPACTED)).contains("up to 4");
         assertThatThrownBy(() -> judge(List.of(4L, 9L), put(4)))
-                .isInstanceOf(RigException.class)
+                .isInstanceOf(HarnessException.class)
                 .hasMessageContaining("stopped at revision 4 of 9");
     }
 

@@ -63,11 +63,11 @@ class BackupIT {
                     "--node.name=r1",
                     "--node.data=" + first.data());
             first.start();
-            restored.awaitReady(Await.PATIENCE);
+            restored.awaitReady(Await.TIMEOUT);
             for (String name : List.of("r2", "r3")) {
                 grow(restored, first, restored.newJoiner(name));
             }
-            restored.awaitReady(Await.PATIENCE);
+            restored.awaitReady(Await.TIMEOUT);
 
             for (Node node : restored.nodes()) {
                 for (int i = 0; i < 20; i++) {
@@ -78,7 +78,7 @@ class BackupIT {
                 assertThat(owner.isThere(node)).isTrue();
                 assertThat(owner.remainingMs(node)).isBetween(1L, (long) LEASE_MS);
             }
-            MemberHashes.requireEqual(restored, Await.PATIENCE);
+            MemberHashes.requireEqual(restored, Await.TIMEOUT);
             long next = process.writeUntilAcknowledged(first, "backup/new", "1");
             assertThat(next).as("revisions must not repeat after a restore").isGreaterThan(revision + 1);
         }
@@ -95,13 +95,13 @@ class BackupIT {
     /** Starts a joining node, adds it as a learner and promotes it to a voter. */
     static void grow(Cluster cluster, Node asked, Node node) {
         node.start();
-        Await.until(Await.PATIENCE, node + " to become a learner", () -> {
+        Await.until(Await.TIMEOUT, node + " to become a learner", () -> {
             if (!isMember(asked, node.name())) {
                 cluster.addLearner(asked, node);
             }
             return true;
         });
-        Await.until(Await.PATIENCE, node + " to become a voter", () -> {
+        Await.until(Await.TIMEOUT, node + " to become a voter", () -> {
             cluster.promote(node);
             return true;
         });

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class DataFolderIT {
-    private static final Duration EXIT = Await.PATIENCE;
+    private static final Duration EXIT = Await.TIMEOUT;
     private static final int ADDRESS_UNAVAILABLE = 4;
     private static final int DATA_REFUSED = 5;
     private static final int DATA_UNWRITABLE = 6;
@@ -65,7 +65,7 @@ class DataFolderIT {
             assertThat(refusal(twin)).isEqualTo(DATA_REFUSED);
             assertThat(twin.logTail(20)).contains("in use by another process");
         } finally {
-            cluster.forget(twin);
+            cluster.discard(twin);
         }
     }
 
@@ -78,7 +78,7 @@ class DataFolderIT {
             assertThat(refusal(twin)).isEqualTo(ADDRESS_UNAVAILABLE);
             assertThat(twin.logTail(20)).contains(node.clientEndpoint()).contains("in use");
         } finally {
-            cluster.forget(twin);
+            cluster.discard(twin);
         }
     }
 
@@ -91,7 +91,7 @@ class DataFolderIT {
             assertThat(refusal(twin)).isEqualTo(DATA_UNWRITABLE);
             assertThat(twin.logTail(20)).contains("/proc/store");
         } finally {
-            cluster.forget(twin);
+            cluster.discard(twin);
         }
     }
 
@@ -103,7 +103,7 @@ class DataFolderIT {
             assertThat(refusal(twin)).isEqualTo(2);
             assertThat(twin.logTail(20)).contains("raft.election-timeout-mim").contains("raft.election-timeout-min");
         } finally {
-            cluster.forget(twin);
+            cluster.discard(twin);
         }
     }
 
@@ -113,7 +113,7 @@ class DataFolderIT {
         for (int i = 0; i < 2; i++) {
             node.kill();
             node.start();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
         }
 
         assertThat(files(node.temporary())).noneMatch(file -> file.contains("rocksdb"));

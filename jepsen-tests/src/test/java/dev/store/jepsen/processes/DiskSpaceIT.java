@@ -8,9 +8,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Disk;
-import dev.store.jepsen.cluster.Layout;
+import dev.store.jepsen.cluster.ClusterSpec;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ class DiskSpaceIT {
 
             long live = (long) KEYS * VALUE_BYTES;
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "the database to shrink",
                     () -> bytes(node.data().resolve("db")) < 8 * live);
             report("later", node);
@@ -75,23 +75,23 @@ class DiskSpaceIT {
 
     @Test
     void aDiskThatIsNearlyFullIsToldAndRefusedBeforeItStopsTheMember() {
-        assertTrue(Disk.obstacle().isEmpty(), Disk.obstacle());
-        Layout layout = new Layout(1, Map.of(), false, true, false, false, List.of(), null);
+        assertTrue(SimulatedDisk.unavailableReason().isEmpty(), SimulatedDisk.unavailableReason());
+        ClusterSpec layout = new ClusterSpec(1, Map.of(), false, true, false, false, List.of(), null);
         try (Cluster cluster = Cluster.start(layout);
                 StoreClient client =
                         StoreClient.builder().endpoints(cluster.endpoints()).build()) {
             Node node = cluster.node("n1");
             client.kv().put("before", "1").join();
-            node.disk().leave(200 * MIB);
+            node.disk().fillUntilFree(200 * MIB);
 
-            Await.until(Await.PATIENCE, "a rejected write", () -> refused(client));
+            Await.until(Await.TIMEOUT, "a rejected write", () -> refused(client));
             assertThat(node.client().status().getProblemsList())
                     .anyMatch(problem ->
                             problem.contains("MiB free") && problem.contains("writes that add data are rejected"));
             client.kv().delete("before").join();
 
             node.disk().free();
-            Await.until(Await.PATIENCE, "room", () -> !refused(client));
+            Await.until(Await.TIMEOUT, "room", () -> !refused(client));
             assertThat(node.isRunning()).isTrue();
         }
     }

@@ -37,23 +37,23 @@ class DivergenceIT {
     void aMemberThatComputesSomethingElseTakesItselfOutAndStaysOut(Cluster cluster) throws Exception {
         process.writeUntilAcknowledged(cluster.leader(), "divergence/k", "what-everybody-has");
         Node odd = cluster.followers().get(0);
-        cluster.awaitReady(Await.PATIENCE);
-        assertThat(odd.terminate(Await.PATIENCE)).isZero();
+        cluster.awaitReady(Await.TIMEOUT);
+        assertThat(odd.terminate(Await.TIMEOUT)).isZero();
         corrupt(odd, "what-everybody-has", "what-nobody-wrote!");
         odd.start();
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
 
         // The comparison is true on the other members and false on this one, so its state hash diverges at this
         // transaction.
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "a change that depends on the value",
                 () -> process.cas(cluster.leader(), "divergence/k", "what-everybody-has", "next")
                                 .isPresent()
                         || process.cas(cluster.leader(), "divergence/k", "next", "next")
                                 .isPresent());
 
-        assertThat(odd.awaitExit(Await.PATIENCE)).isEqualTo(FATAL);
+        assertThat(odd.awaitExit(Await.TIMEOUT)).isEqualTo(FATAL);
         assertThat(odd.logTail(200))
                 .contains(
                         "FATAL: stopping at once: the state of member \"" + odd.name() + "\" differs from the others'")
@@ -61,7 +61,7 @@ class DivergenceIT {
                 .contains("Remove the member from the cluster, empty its data directory");
         assertThat(process.read(cluster.leader(), "divergence/k")).isPresent();
         odd.start();
-        assertThat(odd.awaitExit(Await.PATIENCE)).isEqualTo(DATA_REFUSED);
+        assertThat(odd.awaitExit(Await.TIMEOUT)).isEqualTo(DATA_REFUSED);
         assertThat(odd.logTail(20)).contains("its state differs from that of the other members");
 
         bringBack(cluster, odd);
@@ -69,14 +69,14 @@ class DivergenceIT {
 
     /** Replaces the member, as its error message advises. */
     private static void bringBack(Cluster cluster, Node odd) {
-        Await.until(Await.PATIENCE, odd + " to be removed", () -> {
+        Await.until(Await.TIMEOUT, odd + " to be removed", () -> {
             cluster.remove(odd);
             return true;
         });
         odd.wipe();
-        odd.joinAnew();
+        odd.configureToJoin();
         odd.start();
-        Await.until(Await.PATIENCE, odd + " to become a voter again", () -> {
+        Await.until(Await.TIMEOUT, odd + " to become a voter again", () -> {
             MemberRole role = MembershipIT.roleOf(cluster, odd.name());
             if (role == MemberRole.MEMBER_ROLE_UNKNOWN) {
                 cluster.addLearner(odd);
@@ -110,7 +110,7 @@ class DivergenceIT {
                 .redirectErrorStream(true)
                 .redirectOutput(output)
                 .start();
-        assertThat(replacing.waitFor(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(replacing.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(replacing.exitValue()).as(Files.readString(output.toPath())).isZero();
     }

@@ -73,15 +73,15 @@ class EncryptionIT {
 
     private static void restart(Cluster cluster, String mode) {
         for (Node node : List.copyOf(cluster.nodes())) {
-            assertThat(node.terminate(Await.PATIENCE)).isZero();
+            assertThat(node.terminate(Await.TIMEOUT)).isZero();
             node.set("tls.mode", mode);
             node.start();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
         }
     }
 
     private static void awaitTaken(Cluster cluster, int times) {
-        Await.until(Await.PATIENCE, "all members to reload their certificates", () -> cluster.nodes().stream()
+        Await.until(Await.TIMEOUT, "all members to reload their certificates", () -> cluster.nodes().stream()
                 .allMatch(node -> node.logTail(Integer.MAX_VALUE).split("certificates reloaded", -1).length > times));
     }
 

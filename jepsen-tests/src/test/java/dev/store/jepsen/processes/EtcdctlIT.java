@@ -144,7 +144,7 @@ class EtcdctlIT {
         holder.awaitPrinted(name + "/");
         Running next = etcdctl.start("lock", name, "echo", "it is mine");
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "two clients in the lock's queue",
                 () -> ok("get", name + "/", "--prefix", "--keys-only").split(name, -1).length == 3);
 
@@ -163,7 +163,7 @@ class EtcdctlIT {
         observer.awaitPrinted("one");
         Running second = etcdctl.start("elect", name, "two");
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "two candidates",
                 () -> ok("get", name + "/", "--prefix", "--keys-only").split(name, -1).length == 3);
 
@@ -181,14 +181,14 @@ class EtcdctlIT {
             addOnceItAnswers(fourth, "--learner");
             String id = idOf(fourth);
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "e4 to become a voter",
                     () -> etcdctl.run("member", "promote", id).exitCode() == 0 || isListedAsVoter(fourth));
             assertThat(of(fourth.clientEndpoint()).run("put", name, "by e4").output())
                     .isEqualTo("OK\n");
             assertThat(ok("member", "remove", id)).contains("removed");
         } finally {
-            cluster.forget(fourth);
+            cluster.discard(fourth);
         }
         awaitThreeMembers();
     }
@@ -199,10 +199,10 @@ class EtcdctlIT {
         try {
             fifth.start();
             addOnceItAnswers(fifth, "--command-timeout=60s");
-            Await.until(Await.PATIENCE, "e5 to become a voter", () -> isListedAsVoter(fifth));
+            Await.until(Await.TIMEOUT, "e5 to become a voter", () -> isListedAsVoter(fifth));
             assertThat(ok("member", "remove", idOf(fifth))).contains("removed");
         } finally {
-            cluster.forget(fifth);
+            cluster.discard(fifth);
         }
         awaitThreeMembers();
     }
@@ -211,7 +211,7 @@ class EtcdctlIT {
     private void addOnceItAnswers(Node joiner, String option) {
         String url = "http://" + joiner.name() + "@" + joiner.raftEndpoint() + "?client=" + joiner.clientEndpoint();
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 joiner + " to become a member",
                 () -> ok("member", "list").contains(joiner.name())
                         || etcdctl.run("member", "add", joiner.name(), option, "--peer-urls=" + url)
@@ -222,7 +222,7 @@ class EtcdctlIT {
     /** Polls the member list, because the member that serves it may apply a membership change slightly later. */
     private String idOf(Node joiner) {
         Pattern line = Pattern.compile("([0-9a-f]+), started, " + joiner.name() + ", http://" + joiner.raftEndpoint());
-        return Await.answer(Await.PATIENCE, joiner + " in the member list", () -> {
+        return Await.value(Await.TIMEOUT, joiner + " in the member list", () -> {
             Matcher listed = line.matcher(ok("member", "list"));
             return listed.find() ? Optional.of(listed.group(1)) : Optional.empty();
         });
@@ -234,7 +234,7 @@ class EtcdctlIT {
 
     private void awaitThreeMembers() {
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "three members",
                 () -> ok("member", "list").lines().count() == 3);
     }
@@ -308,7 +308,7 @@ class EtcdctlIT {
 
         assertThat(ok("move-leader", id)).contains("Leadership transferred");
 
-        Await.until(Await.PATIENCE, target + " to become the leader", () -> cluster.leader() == target);
+        Await.until(Await.TIMEOUT, target + " to become the leader", () -> cluster.leader() == target);
     }
 
     @Test

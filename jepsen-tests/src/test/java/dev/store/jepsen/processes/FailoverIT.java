@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class FailoverIT {
-    private static final Duration WAIT = Await.PATIENCE;
+    private static final Duration WAIT = Await.TIMEOUT;
 
     private final Recorder recorder = SharedCluster.newRecorder();
 

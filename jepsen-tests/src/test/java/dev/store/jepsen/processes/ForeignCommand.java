@@ -1,8 +1,8 @@
 package dev.store.jepsen.processes;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.RigException;
-import dev.store.jepsen.cluster.Spawner;
+import dev.store.jepsen.cluster.ChildProcesses;
+import dev.store.jepsen.cluster.HarnessException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Runs an external program, such as an etcd client. Closing it kills the processes that are still running. */
 final class ForeignCommand implements AutoCloseable {
-    private static final Duration LIMIT = Await.PATIENCE;
+    private static final Duration LIMIT = Await.TIMEOUT;
 
     private final List<String> program;
     private final Path folder;
@@ -66,19 +66,19 @@ final class ForeignCommand implements AutoCloseable {
 
         /** Sends SIGINT, as Ctrl-C does. */
         void interrupt() {
-            Spawner.signal(process.pid(), "INT");
+            ChildProcesses.signal(process.pid(), "INT");
         }
 
         Result end() {
             try {
                 if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
-                    throw new RigException("the command did not exit within " + LIMIT + ": " + printed());
+                    throw new HarnessException("the command did not exit within " + LIMIT + ": " + printed());
                 }
                 return new Result(process.exitValue(), printed());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new RigException("interrupted while a command ran", e);
+                throw new HarnessException("interrupted while a command ran", e);
             }
         }
     }
@@ -121,7 +121,7 @@ final class ForeignCommand implements AutoCloseable {
 
     private Running start(List<String> command) {
         Path output = newFile("output-");
-        Process process = Spawner.start(command, folder, output.toFile(), environment);
+        Process process = ChildProcesses.start(command, folder, output.toFile(), environment);
         started.add(process);
         return new Running(process, output);
     }

@@ -46,11 +46,11 @@ class HungLeaderIT {
             // Some of these writes wait at the hung leader, and others at a member that has forwarded them to it.
             List<CompletableFuture<?>> writes = new ArrayList<>();
             owners.forEach(owner -> writes.add(owner.kv().put("written/" + writes.size(), "v")));
-            assertThat(cluster.awaitLeader(Await.PATIENCE)).isNotSameAs(hung);
+            assertThat(cluster.awaitLeader(Await.TIMEOUT)).isNotSameAs(hung);
             writes.forEach(CompletableFuture::join);
-            Await.pass(TTL.plusSeconds(2));
+            Await.sleep(TTL.plusSeconds(2));
             hung.resume();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
 
             assertThat(locks).noneMatch(lock -> lock.lost().isDone());
             locks.forEach(lock -> lock.unlock().join());
@@ -61,13 +61,13 @@ class HungLeaderIT {
     @Test
     void oneThatHasNoRivalLeadsOnWhenItWakes() {
         try (Cluster cluster = Cluster.start(1, Map.of())) {
-            Node node = cluster.awaitLeader(Await.PATIENCE);
+            Node node = cluster.awaitLeader(Await.TIMEOUT);
             long term = node.client().status().getHeader().getRaftTerm();
 
             node.pause();
-            Await.pass(Duration.ofSeconds(4));
+            Await.sleep(Duration.ofSeconds(4));
             node.resume();
-            Await.pass(Duration.ofSeconds(1));
+            Await.sleep(Duration.ofSeconds(1));
             try (StoreClient client = connect(List.of(node))) {
                 client.kv().put("after", "v").join();
             }

@@ -11,8 +11,8 @@ import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.ClonedNodes;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Copies;
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
@@ -53,13 +53,13 @@ class IdentityIT {
 
             Path oldDisk = replaceDisk(cluster, replaced);
             third.kill();
-            Await.until(Await.PATIENCE, "a put that the successor acknowledges", () -> put(leader.client(), "after"));
+            Await.until(Await.TIMEOUT, "a put that the successor acknowledges", () -> put(leader.client(), "after"));
             leader.kill();
             replaced.kill();
             anOldDiskDoesNotAnswerForItsSuccessor(replaced, oldDisk, third);
 
             leader.start();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
             assertThat(get(third.client())).isEqualTo("after");
             ofTwoCopiesOneIsTheMember(cluster, leader);
             othersAreFoundWhereTheyAre(cluster, List.of(third));
@@ -77,7 +77,7 @@ class IdentityIT {
                 .collect(Collectors.joining(","));
         StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", endpoints));
         succeeds(store, "member", "remove", node.name());
-        node.joinAnew();
+        node.configureToJoin();
         node.start();
         succeeds(store, "member", "add", node.name(), "--client", node.clientEndpoint(), "--raft", node.raftEndpoint());
         succeeds(store, "member", "promote", node.name());
@@ -87,7 +87,7 @@ class IdentityIT {
 
     /** Runs a command, and retries it after a temporary error. */
     private static void succeeds(StoreCommand store, String... arguments) {
-        Await.until(Await.PATIENCE, String.join(" ", arguments), () -> {
+        Await.until(Await.TIMEOUT, String.join(" ", arguments), () -> {
             String[] patiently = Stream.concat(Stream.of(arguments), Stream.of("--timeout", "60s"))
                     .toArray(String[]::new);
             StoreCommand.Result result = store.run(patiently);
@@ -106,7 +106,7 @@ class IdentityIT {
         third.start();
 
         Await.until(
-                Await.PATIENCE, "the problem in the status", () -> third.client().status().getProblemsList().stream()
+                Await.TIMEOUT, "the problem in the status", () -> third.client().status().getProblemsList().stream()
                         .anyMatch(problem ->
                                 problem.contains("\"" + replaced.name() + "\" is not running at its address")));
         assertThatThrownBy(() -> get(third.client())).hasMessageContaining("no leader");
@@ -119,40 +119,40 @@ class IdentityIT {
 
     private static void ofTwoCopiesOneIsTheMember(Cluster cluster, Node original) {
         original.kill();
-        try (Copies copies = cluster.copy(List.of(original))) {
+        try (ClonedNodes copies = cluster.copy(List.of(original))) {
             Node copy = copies.nodes().get(0);
             original.start();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
             isRefusedBeside(original, copy);
 
             original.kill();
             copy.start();
-            Await.until(Await.PATIENCE, "the copy to serve as the member", () -> get(copy.client())
+            Await.until(Await.TIMEOUT, "the copy to serve as the member", () -> get(copy.client())
                     .equals("after"));
             isRefusedBeside(copy, original);
         }
         original.start();
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
     }
 
     private static void isRefusedBeside(Node running, Node other) {
         other.start();
-        assertThat(other.awaitExit(Await.PATIENCE)).isEqualTo(DATA_REFUSED);
+        assertThat(other.awaitExit(Await.TIMEOUT)).isEqualTo(DATA_REFUSED);
         assertThat(other.logTail(5))
                 .contains("member \"" + running.name() + "\" of this cluster is already running at "
                         + running.clientEndpoint());
     }
 
     private static void othersAreFoundWhereTheyAre(Cluster cluster, List<Node> moved) {
-        moved.forEach(node -> node.terminate(Await.PATIENCE));
+        moved.forEach(node -> node.terminate(Await.TIMEOUT));
         cluster.readdress(moved);
         moved.forEach(Node::start);
 
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
         Set<String> places = cluster.nodes().stream().map(Node::clientEndpoint).collect(Collectors.toSet());
         for (Node node : cluster.nodes()) {
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "the new addresses of all members, as " + node + " reports them",
                     () ->
                             node
@@ -165,7 +165,7 @@ class IdentityIT {
                                     .map(Member::getClientEndpoint)
                                     .collect(Collectors.toSet())
                                     .equals(places));
-            Await.until(Await.PATIENCE, "a put", () -> put(node.client(), "by " + node.name()));
+            Await.until(Await.TIMEOUT, "a put", () -> put(node.client(), "by " + node.name()));
             assertThat(get(node.client())).isEqualTo("by " + node.name());
         }
     }

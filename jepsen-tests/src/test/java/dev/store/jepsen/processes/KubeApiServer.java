@@ -138,7 +138,7 @@ final class KubeApiServer implements AutoCloseable {
 
     private boolean isReady() {
         // Each probe runs all of the server's checks.
-        Await.pass(Duration.ofMillis(500));
+        Await.sleep(Duration.ofMillis(500));
         try {
             return get("/readyz").statusCode() == 200;
         } catch (CompletionException notListening) {

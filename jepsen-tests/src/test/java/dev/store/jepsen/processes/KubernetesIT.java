@@ -143,7 +143,7 @@ class KubernetesIT {
                  "spec": {"group": "test.example", "scope": "Namespaced", "names": {"plural": "things", "kind": "Thing"},
                    "versions": [{"name": "v1", "served": true, "storage": true,
                      "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}""");
-        Await.until(Await.PATIENCE, "the custom resource", () -> api.get(things).statusCode() == 200);
+        Await.until(Await.TIMEOUT, "the custom resource", () -> api.get(things).statusCode() == 200);
 
         api.create(secrets, secret("s", 1 << 20));
         api.create(things, """
@@ -160,15 +160,15 @@ class KubernetesIT {
         long old = version(api.create(maps, configMap("old")));
         api.create(maps, configMap("new"));
 
-        Await.until(Await.PATIENCE, "status 410 for a compacted version", () -> {
-            Await.pass(Duration.ofSeconds(1));
+        Await.until(Await.TIMEOUT, "status 410 for a compacted version", () -> {
+            Await.sleep(Duration.ofSeconds(1));
             return api.get(maps + "?resourceVersionMatch=Exact&resourceVersion=" + old)
                             .statusCode()
                     == 410;
         });
         // kube-apiserver announces a compaction just before it asks for it.
         Await.until(Duration.ofMinutes(1), "the compaction in Store", () -> {
-            Await.pass(Duration.ofSeconds(3));
+            Await.sleep(Duration.ofSeconds(3));
             return store.shell("bin/store get /registry/configmaps/compaction/old --rev " + old)
                     .output()
                     .contains("compaction revision");
@@ -217,15 +217,15 @@ class KubernetesIT {
                     JsonObject stored = KubeApiServer.parse(response);
                     acknowledged.put(name(stored), version(stored));
                 }
-                Await.pass(Duration.ofMillis(20));
+                Await.sleep(Duration.ofMillis(20));
             }
         });
 
         try {
-            Await.until(Await.PATIENCE, "writes before the kill", () -> acknowledged.size() >= 100);
+            Await.until(Await.TIMEOUT, "writes before the kill", () -> acknowledged.size() >= 100);
             String killed = killLeader();
             int before = acknowledged.size();
-            Await.until(Await.PATIENCE, "writes after the kill", () -> acknowledged.size() >= before + 200);
+            Await.until(Await.TIMEOUT, "writes after the kill", () -> acknowledged.size() >= before + 200);
             shell("store cluster restart " + killed + " --wait 3m");
         } finally {
             stopped.set(true);
@@ -234,7 +234,7 @@ class KubernetesIT {
 
         Map<String, Long> listed = list(maps, KubernetesIT::version);
         assertThat(listed).containsAllEntriesOf(acknowledged);
-        Await.until(Await.PATIENCE, "an event for each write", () -> events.size() >= listed.size());
+        Await.until(Await.TIMEOUT, "an event for each write", () -> events.size() >= listed.size());
         assertThat(events).allMatch(event -> event.get("type").getAsString().equals("ADDED"));
         assertThat(events.stream().map(event -> version(event.getAsJsonObject("object"))))
                 .containsExactlyElementsOf(listed.values().stream().sorted().toList());
@@ -253,7 +253,7 @@ class KubernetesIT {
 
     /** On a busy machine, a healthy member can miss the short timeout of the status command. */
     private static Matcher awaitStatus(String pattern) {
-        return Await.answer(Await.PATIENCE, "a cluster status like " + pattern, () -> {
+        return Await.value(Await.TIMEOUT, "a cluster status like " + pattern, () -> {
             Matcher status = Pattern.compile(pattern)
                     .matcher(store.shell("bin/store cluster status").output());
             return status.find() ? Optional.of(status) : Optional.empty();

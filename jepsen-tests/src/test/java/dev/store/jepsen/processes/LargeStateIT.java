@@ -10,10 +10,10 @@ import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Layout;
+import dev.store.jepsen.cluster.ClusterSpec;
+import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.PreparedState;
-import dev.store.jepsen.cluster.RigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class LargeStateIT {
 
     private static final int VALUE_BYTES = 1_000_000;
     private static final Duration PAUSE = Duration.ofSeconds(12);
-    private static final Duration WAIT = Await.PATIENCE.multipliedBy(4);
+    private static final Duration WAIT = Await.TIMEOUT.multipliedBy(4);
 
     /** The log is much smaller than the state, and a snapshot is taken every few seconds. */
     private static final Map<String, String> SETTINGS = Map.of(
@@ -91,7 +91,7 @@ class LargeStateIT {
                 }
                 run(steps, cluster, client);
             } catch (RuntimeException | Error e) {
-                cluster.keepLogs(Path.of("target", "failures", "LargeStateIT"));
+                cluster.saveLogs(Path.of("target", "failures", "LargeStateIT"));
                 throw e;
             }
         }
@@ -104,7 +104,7 @@ class LargeStateIT {
         // One node prepares the state in a third of the time, and adding the other two members tests two more
         // transfers.
         PreparedState state = PreparedState.of(PreparedState.root(), 1, PREPARED_KEYS, STATE_BYTES, System.out);
-        return Cluster.start(new Layout(1, Map.of(), false, false, false, false, List.of(), state));
+        return Cluster.start(new ClusterSpec(1, Map.of(), false, false, false, false, List.of(), state));
     }
 
     private void run(List<Step> steps, Cluster cluster, StoreClient client) {
@@ -141,7 +141,7 @@ class LargeStateIT {
         Await.until(WAIT, "the start of the snapshot", () -> isReceivingSnapshot(node));
         node.pause();
         try {
-            Await.pass(PAUSE);
+            Await.sleep(PAUSE);
             assertThat(MembershipIT.members(cluster))
                     .hasSameSizeAs(cluster.nodes())
                     .filteredOn(Member::getBeingReplaced)
@@ -172,7 +172,7 @@ class LargeStateIT {
         learner.start();
         MembershipIT.addLearner(cluster, learner, WAIT);
         cluster.remove(learner);
-        cluster.forget(learner);
+        cluster.discard(learner);
         TransferLeadershipRequest transfer =
                 TransferLeadershipRequest.newBuilder().setName(replaced.name()).build();
         Await.until(WAIT, replaced + " to become the leader", () -> cluster.leader()
@@ -192,7 +192,7 @@ class LargeStateIT {
                 node.kill();
                 cluster.remove(node);
                 node.wipe();
-                node.joinAnew();
+                node.configureToJoin();
             }
             case PAUSED -> {
                 node.kill();
@@ -201,7 +201,7 @@ class LargeStateIT {
             case REPLACED -> {
                 String name = newName(cluster);
                 cluster.remove(node);
-                cluster.forget(node);
+                cluster.discard(node);
                 node = cluster.newJoiner(name);
             }
             case AWAY -> {
@@ -308,7 +308,7 @@ class LargeStateIT {
             int before = count();
             Await.until(WAIT, "further writes", () -> {
                 if (failure != null) {
-                    throw new RigException("a write failed", failure);
+                    throw new HarnessException("a write failed", failure);
                 }
                 return count() > before;
             });

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class LeaseIT {
-    private static final Duration WAIT = Await.PATIENCE;
+    private static final Duration WAIT = Await.TIMEOUT;
     /** After a leader change, a lease can expire late by up to its TTL plus the election time; see lease.proto. */
     private static final Duration LATE = Duration.ofMinutes(1);
 
@@ -56,7 +56,7 @@ class LeaseIT {
         old.kill();
         Node leader = cluster.awaitLeader(WAIT);
         for (LeaseProcess owner : owners) {
-            long remaining = Await.answer(
+            long remaining = Await.value(
                     WAIT, "the remaining time of " + owner.key(), () -> Optional.of(owner.remainingMs(leader)));
             assertThat(remaining).isBetween(1L, 12_000L);
         }
@@ -92,7 +92,7 @@ class LeaseIT {
     }
 
     private static void keepAliveUntilAcknowledged(LeaseProcess owner, Cluster cluster) {
-        Optional<Long> ttl = Await.answer(WAIT, "a keepalive of " + owner.key(), () -> {
+        Optional<Long> ttl = Await.value(WAIT, "a keepalive of " + owner.key(), () -> {
             Optional<Long> answer = owner.keepAlive(cluster.live().get(0), Duration.ofSeconds(2));
             return answer.isPresent() ? Optional.of(answer) : Optional.empty();
         });

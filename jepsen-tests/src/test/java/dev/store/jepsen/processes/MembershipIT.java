@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class MembershipIT {
-    private static final Duration WAIT = Await.PATIENCE;
+    private static final Duration WAIT = Await.TIMEOUT;
 
     private final KvProcess process = new KvProcess(SharedCluster.newRecorder(), Duration.ofSeconds(10));
 
@@ -44,7 +44,7 @@ class MembershipIT {
 
         cluster.remove(fourth);
         assertThat(members(cluster)).extracting(Member::getName).containsExactly("n1", "n2", "n3");
-        cluster.forget(fourth);
+        cluster.discard(fourth);
         process.writeUntilAcknowledged(cluster.leader(), "membership/after", "1");
     }
 
@@ -57,7 +57,7 @@ class MembershipIT {
         process.writeUntilAcknowledged(cluster.leader(), "membership/meanwhile", "1");
         long revision = ThreeProcessesIT.revision(cluster);
 
-        lost.joinAnew();
+        lost.configureToJoin();
         lost.start();
         addLearner(cluster, lost);
         cluster.awaitRevision(lost, revision, WAIT);
@@ -78,7 +78,7 @@ class MembershipIT {
             assertThatThrownBy(() -> cluster.remove(stranger)).satisfies(code(ErrorCode.MEMBER_NOT_FOUND));
             assertThatThrownBy(() -> cluster.addLearner(cluster.node("n1"))).satisfies(code(ErrorCode.MEMBER_EXISTS));
         } finally {
-            cluster.forget(stranger);
+            cluster.discard(stranger);
         }
         assertThat(members(cluster)).hasSize(3);
     }
@@ -96,7 +96,7 @@ class MembershipIT {
         cluster.remove(dead);
         assertThat(members(cluster)).extracting(Member::getName).doesNotContain(dead.name());
         dead.wipe();
-        dead.joinAnew();
+        dead.configureToJoin();
         dead.start();
         addLearner(cluster, dead);
         promote(cluster, dead);

@@ -3,8 +3,8 @@ package dev.store.jepsen.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.cluster.ChildProcesses;
 import dev.store.jepsen.cluster.Distribution;
-import dev.store.jepsen.cluster.Spawner;
 import dev.store.jepsen.cluster.StoreCommand;
 import java.io.File;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the README's quick start, as a new user would after cloning the project. */
 @Timeout(1_800)
 class NewcomerIT {
-    private static final Duration WAIT = Await.PATIENCE;
+    private static final Duration WAIT = Await.TIMEOUT;
     private static final int ENDED_BY_INTERRUPT = 130;
 
     @TempDir
@@ -53,7 +53,7 @@ class NewcomerIT {
             Process watch = store.start(screen, "watch", "greeting");
             putUntilSeen(store, screen);
             killsOneAndLosesNothing(store, screen);
-            Spawner.signal(watch.pid(), "INT");
+            ChildProcesses.signal(watch.pid(), "INT");
             assertThat(watch.waitFor(WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(watch.exitValue()).as("exit code of a watch after ^C").isEqualTo(ENDED_BY_INTERRUPT);
 

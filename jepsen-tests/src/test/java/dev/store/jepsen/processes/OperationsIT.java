@@ -51,12 +51,12 @@ class OperationsIT {
                 programs.finish();
                 programs.disconnect();
                 worker.invoke("compare-members", null, Map.of());
-                worker.ok(MemberHashes.requireEqual(cluster, Await.PATIENCE), Map.of());
+                worker.ok(MemberHashes.requireEqual(cluster, Await.TIMEOUT), Map.of());
                 assertThat(Judge.verdicts(recorder.history()))
                         .as(String.join("\n", nemesis.log()))
                         .allMatch(Verdict::valid);
             } catch (RuntimeException | Error e) {
-                cluster.keepLogs(failures);
+                cluster.saveLogs(failures);
                 recorder.history().writeTo(failures);
                 throw e;
             } finally {

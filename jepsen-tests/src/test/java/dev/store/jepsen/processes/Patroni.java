@@ -53,7 +53,7 @@ final class Patroni implements AutoCloseable {
 
     void awaitRole(String role) {
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "the role " + role + ": " + running.output(),
                 () -> status("role").equals(role) && status("state").equals("running"));
     }
@@ -61,7 +61,7 @@ final class Patroni implements AutoCloseable {
     /** Waits until Patroni has had responses from Store for five more seconds. */
     void awaitMoreLoops() {
         long before = lastSeen();
-        Await.until(Await.PATIENCE, "more loops of Patroni: " + running.output(), () -> lastSeen() >= before + 5);
+        Await.until(Await.TIMEOUT, "more loops of Patroni: " + running.output(), () -> lastSeen() >= before + 5);
     }
 
     /** Returns a field of Patroni's status; empty while Patroni is unreachable. */

@@ -10,8 +10,8 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.RangeRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Encryption;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.cluster.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -49,7 +49,7 @@ class PatroniIT {
     @Test
     @Tag("long")
     void thePrimaryKeepsItsLeaderKeyOverTlsToo() throws Exception {
-        try (Cluster cluster = Cluster.start(3, Encryption.settings())) {
+        try (Cluster cluster = Cluster.start(3, TlsConfig.settings())) {
             survivesLeaderKills(cluster, etcdOverTls(cluster));
         }
     }
@@ -94,9 +94,9 @@ class PatroniIT {
         try (Patroni patroni = new Patroni(folder, "shop", "pg1", store)) {
             patroni.awaitRole("master");
             Await.until(
-                    Await.PATIENCE, "the leader key", () -> leaderKey(cluster).equals("pg1"));
+                    Await.TIMEOUT, "the leader key", () -> leaderKey(cluster).equals("pg1"));
             first.start();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
 
             for (int kill = 0; kill < 2; kill++) {
                 Node killed = cluster.leader();
@@ -104,7 +104,7 @@ class PatroniIT {
                 patroni.awaitMoreLoops();
                 assertThat(leaderKey(cluster)).isEqualTo("pg1");
                 killed.start();
-                cluster.awaitReady(Await.PATIENCE);
+                cluster.awaitReady(Await.TIMEOUT);
             }
 
             assertThat(patroni.status("role")).isEqualTo("master");
@@ -117,7 +117,7 @@ class PatroniIT {
 
     /** Patroni registers an HTTP check of its own REST API. */
     private static Map<String, String> withTlsAndChecks() {
-        Map<String, String> settings = new HashMap<>(Encryption.settings());
+        Map<String, String> settings = new HashMap<>(TlsConfig.settings());
         settings.put("checks.enabled", "true");
         settings.put("checks.allowed", "127.0.0.1");
         return settings;
@@ -159,7 +159,7 @@ class PatroniIT {
                         URI.create("https://" + hosts(cluster) + "/v1/health/service/demo?passing&tag=" + tag))
                 .timeout(CALL)
                 .build();
-        Await.until(Await.PATIENCE, instance, () -> {
+        Await.until(Await.TIMEOUT, instance, () -> {
             List<String> passing = describe(
                     http.sendAsync(request, BodyHandlers.ofString()).join().body());
             if (!passing.equals(List.of(instance))) {

@@ -65,9 +65,9 @@ class RandomFaultsIT {
                 nemesis.strike(FAULTS.get(random.nextInt(FAULTS.size())));
             }
             // Faults that stop all nodes may have left too little time for operations (seed 45728785122207).
-            Await.until(Await.PATIENCE, THIN + " successful operations", () -> answered(recorder.history()) >= THIN);
+            Await.until(Await.TIMEOUT, THIN + " successful operations", () -> answered(recorder.history()) >= THIN);
         }
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
 
         long last = ThreeProcessesIT.revision(cluster);
         Timeline timeline = WatchProcess.timeline(cluster.leader(), prefix, before + 1, last);
@@ -108,7 +108,7 @@ class RandomFaultsIT {
     private static List<Verdict> judge(History history, Timeline timeline, List<WatchProcess> watchers, long last) {
         List<Verdict> verdicts = new ArrayList<>(Histories.registers(history, timeline, Duration.ofMinutes(2)));
         for (WatchProcess watcher : watchers) {
-            watcher.awaitRevision(last, Await.PATIENCE);
+            watcher.awaitRevision(last, Await.TIMEOUT);
             watcher.close();
             String prefix = watcher.prefix();
             verdicts.add(new WatchGuaranteesChecker()

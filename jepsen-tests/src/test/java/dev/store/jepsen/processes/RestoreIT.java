@@ -84,7 +84,7 @@ class RestoreIT {
                 awaitText(live, "v: saved");
                 assertThat(publish(app, "v: after")).isGreaterThan(lostVersion);
                 awaitText(live, "v: after");
-                Await.until(Await.PATIENCE, "the loss of the lock", () -> door.lost()
+                Await.until(Await.TIMEOUT, "the loss of the lock", () -> door.lost()
                         .isDone());
                 assertThat(door.lost().join().code()).isEqualTo(ErrorCode.LOCK_LOST);
                 assertThat(app.locks().lock(DOOR).join().token()).isGreaterThan(door.token());
@@ -112,7 +112,7 @@ class RestoreIT {
             Sightings seen = new Sightings();
             app.watch().prefix("").resnapshotWhenCompacted().start(seen.as("app"));
             app.kv().put("acknowledged", "v").join();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
             cluster.node("n2").kill();
             cluster.node("n3").kill();
 
@@ -138,13 +138,13 @@ class RestoreIT {
         restoreFirst(cluster, store, folder.resolve("backup.store").toString());
         BackupIT.grow(cluster, cluster.node("n1"), cluster.node("n2"));
         BackupIT.grow(cluster, cluster.node("n1"), cluster.node("n3"));
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
     }
 
     private static void restoreFirst(Cluster cluster, StoreCommand store, String file) {
         for (Node node : cluster.nodes()) {
             node.wipe();
-            node.joinAnew();
+            node.configureToJoin();
             node.set("cluster.name", "shop-2");
         }
         Node first = cluster.node("n1");
@@ -158,7 +158,7 @@ class RestoreIT {
                 "--node.name=n1",
                 "--node.data=" + first.data());
         first.start();
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
     }
 
     private static long publish(StoreClient app, String text) {
@@ -170,7 +170,7 @@ class RestoreIT {
     }
 
     private static void awaitText(LiveConfig live, String text) {
-        Await.until(Await.PATIENCE, text, () -> live.version(ENTRY)
+        Await.until(Await.TIMEOUT, text, () -> live.version(ENTRY)
                 .filter(version -> version.text().equals(text))
                 .isPresent());
     }
@@ -183,7 +183,7 @@ class RestoreIT {
         private final Set<String> all = ConcurrentHashMap.newKeySet();
 
         void await(String sighting) {
-            Await.until(Await.PATIENCE, sighting + " among " + all, () -> all.contains(sighting));
+            Await.until(Await.TIMEOUT, sighting + " among " + all, () -> all.contains(sighting));
         }
 
         WatchListener as(String who) {

@@ -36,15 +36,15 @@ class RollingRestartIT {
             writers.start();
             for (Node node : List.copyOf(cluster.nodes())) {
                 writers.awaitMore(100);
-                assertThat(node.terminate(Await.PATIENCE)).isZero();
+                assertThat(node.terminate(Await.TIMEOUT)).isZero();
                 writers.awaitMore(100);
                 node.start();
-                cluster.awaitReady(Await.PATIENCE);
+                cluster.awaitReady(Await.TIMEOUT);
             }
             // It is possible that no node was the leader when it was stopped.
             Node leader = cluster.leader();
             int before = handOvers(leader);
-            assertThat(leader.terminate(Await.PATIENCE)).isZero();
+            assertThat(leader.terminate(Await.TIMEOUT)).isZero();
             assertThat(handOvers(leader)).isEqualTo(before + 1);
             writers.awaitMore(100);
             writers.stop();

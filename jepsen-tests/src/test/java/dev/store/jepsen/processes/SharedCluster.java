@@ -28,7 +28,7 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Para
             "snapshot.keep-log-entries", "0",
             "history.keep-time", "0s");
 
-    private static final Duration REST = Await.PATIENCE;
+    private static final Duration REST = Await.TIMEOUT;
 
     private static @Nullable Cluster cluster;
     private static @Nullable Recorder recorder;
@@ -98,7 +98,7 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Para
 
     private static void giveUp(ExtensionContext context, Cluster used) {
         Path folder = failures(context);
-        used.keepLogs(folder);
+        used.saveLogs(folder);
         if (recorder != null) {
             recorder.history().writeTo(folder);
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
 class SnapshotIT {
-    private static final Duration WAIT = Await.PATIENCE;
+    private static final Duration WAIT = Await.TIMEOUT;
     private static final int VALUE = 64 * 1024;
 
     private final KvProcess process = new KvProcess(SharedCluster.newRecorder(), Duration.ofSeconds(10));

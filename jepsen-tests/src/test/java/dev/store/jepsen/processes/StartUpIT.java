@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Layout;
+import dev.store.jepsen.cluster.ClusterSpec;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.PreparedState;
 import java.util.List;
@@ -27,22 +27,22 @@ class StartUpIT {
     @Test
     void nodesThatStartTogetherElectALeaderAndHaveWhatTheyHad() {
         PreparedState state = PreparedState.of(PreparedState.root(), 3, KEYS, 100L * KEYS, System.out);
-        try (Cluster cluster = Cluster.start(new Layout(3, Map.of(), false, false, false, false, List.of(), state))) {
+        try (Cluster cluster = Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, List.of(), state))) {
             long revision = ThreeProcessesIT.revision(cluster);
             for (int round = 1; round <= ROUNDS; round++) {
                 long term = term(cluster.leader());
-                cluster.nodes().forEach(node -> assertThat(node.terminate(Await.PATIENCE))
+                cluster.nodes().forEach(node -> assertThat(node.terminate(Await.TIMEOUT))
                         .isZero());
 
                 long start = System.nanoTime();
                 cluster.nodes().forEach(Node::start);
-                Node leader = cluster.awaitLeader(Await.PATIENCE);
+                Node leader = cluster.awaitLeader(Await.TIMEOUT);
                 double seconds = (System.nanoTime() - start) / 1e9;
 
                 System.out.printf(
                         "%d keys, three nodes started together: a leader after %.1f s, %d terms later%n",
                         KEYS, seconds, term(leader) - term);
-                cluster.awaitReady(Await.PATIENCE);
+                cluster.awaitReady(Await.TIMEOUT);
                 assertThat(ThreeProcessesIT.revision(cluster)).isEqualTo(revision);
             }
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(1_800)
 class ThreeProcessesIT {
     private static final Duration CALL = Duration.ofSeconds(10);
-    private static final Duration WAIT = Await.PATIENCE;
+    private static final Duration WAIT = Await.TIMEOUT;
 
     private final Recorder recorder = SharedCluster.newRecorder();
     private final KvProcess process = new KvProcess(recorder, CALL);
@@ -104,7 +104,7 @@ class ThreeProcessesIT {
 
         cluster.nodes().forEach(Node::kill);
         cluster.nodes().forEach(Node::start);
-        cluster.awaitReady(Await.PATIENCE);
+        cluster.awaitReady(Await.TIMEOUT);
 
         for (int i = 0; i < 50; i++) {
             assertThat(process.read(cluster.nodes().get(i % 3), prefix + i)).isPresent();

@@ -46,7 +46,7 @@ final class Writers {
 
     void awaitMore(int count) {
         int wanted = acknowledged.size() + count;
-        Await.until(Await.PATIENCE, wanted + " acknowledged writes", () -> acknowledged.size() >= wanted);
+        Await.until(Await.TIMEOUT, wanted + " acknowledged writes", () -> acknowledged.size() >= wanted);
     }
 
     Duration longest() {
@@ -56,7 +56,7 @@ final class Writers {
     void stop() {
         stopped = true;
         threads.forEach(
-                thread -> Await.until(Await.PATIENCE, "the exit of " + thread.getName(), () -> !thread.isAlive()));
+                thread -> Await.until(Await.TIMEOUT, "the exit of " + thread.getName(), () -> !thread.isAlive()));
     }
 
     private void write(String prefix) {

@@ -68,7 +68,7 @@ final class AdapterRecords {
                     .isEmpty();
         }
         send("PUT", "/v1/agent/check/fail/a?ns=adapters", "");
-        Await.until(Await.PATIENCE, "the invalidation of the session", () -> get(SESSIONS)
+        Await.until(Await.TIMEOUT, "the invalidation of the session", () -> get(SESSIONS)
                 .getAsJsonArray()
                 .isEmpty());
     }

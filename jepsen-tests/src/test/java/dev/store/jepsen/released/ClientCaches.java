@@ -29,7 +29,7 @@ final class ClientCaches {
     /** Fills the caches with a connected client. */
     static void fill(String endpoint, Path folder) {
         follow(endpoint, folder);
-        Await.until(Await.PATIENCE, "the cache files of a service and an entry in " + folder, () -> files(folder) >= 2);
+        Await.until(Await.TIMEOUT, "the cache files of a service and an entry in " + folder, () -> files(folder) >= 2);
     }
 
     /**
@@ -54,7 +54,7 @@ final class ClientCaches {
                         .cacheAfter(Duration.ofMillis(100))
                         .open()) {
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "a service and an entry by " + watch,
                     () -> !known.isEmpty() && config.version(ENTRY).isPresent());
             known.add("max=" + config.values(ENTRY).integer("max", 0));

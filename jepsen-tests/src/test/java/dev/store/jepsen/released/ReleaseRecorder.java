@@ -73,7 +73,7 @@ class ReleaseRecorder {
     private static void leaveALockBehind(StoreCommand store) {
         File output = store.newOutput();
         Process holder = store.start(output, "lock", "jobs", "--ttl", "1d", "--owner", "nightly");
-        Await.until(Await.PATIENCE, "a lock held by " + holder, () -> output.length() > 0);
+        Await.until(Await.TIMEOUT, "a lock held by " + holder, () -> output.length() > 0);
         holder.destroyForcibly();
     }
 

@@ -45,7 +45,7 @@ class ReleasedIT {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
             node.start();
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
             InProcessCommand store = Release.inProcess(folder, node);
 
             requireAnswers(release, node, "reads.txt", Additions::missingContent);
@@ -93,7 +93,7 @@ class ReleasedIT {
                             "--node.data=" + node.data());
             assertThat(made.exitCode()).as(made.output()).isZero();
             node.start();
-            restored.awaitReady(Await.PATIENCE);
+            restored.awaitReady(Await.TIMEOUT);
 
             for (Answer before : release.answers("reads.txt")) {
                 if (before.command().startsWith("range") || before.command().startsWith("config list")) {

@@ -3,7 +3,7 @@ package dev.store.jepsen.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +37,10 @@ class SeededBugTest {
     @Test
     void anEditWithoutAPlaceIsRefused() {
         assertThatThrownBy(() -> Patch.apply(new Edit("A.java", "x", "y"), "a b"))
-                .isInstanceOf(RigException.class)
+                .isInstanceOf(HarnessException.class)
                 .hasMessageContaining("exactly once");
         assertThatThrownBy(() -> Patch.apply(new Edit("A.java", "x", "y"), "x x"))
-                .isInstanceOf(RigException.class);
+                .isInstanceOf(HarnessException.class);
     }
 
     /** Returns the root of the checkout, which need not be built. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.StoreClient;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Layout;
+import dev.store.jepsen.cluster.ClusterSpec;
 import dev.store.jepsen.cluster.MemberHashes;
 import dev.store.jepsen.cluster.Node;
 import java.nio.file.Path;
@@ -39,14 +39,14 @@ class StepOverIT {
     @Test
     void anEntryThatEndsEveryMemberIsNamedAndSteppedOver() {
         List<Path> patches = List.of(Patch.compile(List.of(POISON), folder));
-        try (Cluster cluster = Cluster.start(new Layout(3, Map.of(), false, false, false, false, patches, null))) {
+        try (Cluster cluster = Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, patches, null))) {
             try (StoreClient client = connect(cluster)) {
                 client.kv().put("before", "v").join();
                 var unused = client.kv().put("poison", "v");
-                Node first = Await.answer(Await.PATIENCE, "the exit of a member", () -> cluster.nodes().stream()
+                Node first = Await.value(Await.TIMEOUT, "the exit of a member", () -> cluster.nodes().stream()
                         .filter(node -> !node.isRunning())
                         .findFirst());
-                assertThat(first.awaitExit(Await.PATIENCE)).isEqualTo(FATAL);
+                assertThat(first.awaitExit(Await.TIMEOUT)).isEqualTo(FATAL);
             }
 
             String entry = nameOfTheEntry(cluster);
@@ -57,14 +57,14 @@ class StepOverIT {
                 node.set("raft.step-over", entry);
             }
             cluster.nodes().forEach(Node::start);
-            cluster.awaitReady(Await.PATIENCE);
+            cluster.awaitReady(Await.TIMEOUT);
 
             try (StoreClient client = connect(cluster)) {
                 assertThat(client.kv().get("before").join().entry()).isPresent();
                 assertThat(client.kv().get("poison").join().entry()).isEmpty();
                 client.kv().put("after", "v").join();
             }
-            MemberHashes.requireEqual(cluster, Await.PATIENCE);
+            MemberHashes.requireEqual(cluster, Await.TIMEOUT);
             assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.logTail(Integer.MAX_VALUE))
                     .contains("log entry " + entry + " is skipped"));
         }
@@ -72,7 +72,7 @@ class StepOverIT {
 
     /** Restarts crashed nodes, as a supervisor does, until a member logs the position of the bad entry. */
     private static String nameOfTheEntry(Cluster cluster) {
-        return Await.answer(Await.PATIENCE.multipliedBy(2), "a member that names the entry", () -> {
+        return Await.value(Await.TIMEOUT.multipliedBy(2), "a member that names the entry", () -> {
             for (Node node : cluster.nodes()) {
                 Matcher named = NAMED.matcher(node.logTail(Integer.MAX_VALUE));
                 if (named.find()) {

@@ -2,7 +2,7 @@ package dev.store.jepsen.workload;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.jepsen.cluster.RigException;
+import dev.store.jepsen.cluster.HarnessException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,10 +13,10 @@ class WatchProcessTest {
     @Test
     void whoNeedsToSeeNothingIsStillWaitedForUntilANodeHasAnswered() {
         try (WatchProcess watcher = new WatchProcess("watcher 12", "watch/", 200, () -> {
-            throw new RigException("no node runs");
+            throw new HarnessException("no node runs");
         })) {
             assertThatThrownBy(() -> watcher.awaitRevision(29, Duration.ofMillis(200)))
-                    .isInstanceOf(RigException.class)
+                    .isInstanceOf(HarnessException.class)
                     .hasMessageMatching("(?s).*timed out after.*(cannot connect: .*){2}")
                     .hasMessageContaining("no node runs");
         }

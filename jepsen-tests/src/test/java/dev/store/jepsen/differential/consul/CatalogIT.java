@@ -207,7 +207,7 @@ class CatalogIT {
                 + "{'CheckID':'long','TTL':'1h','Status':'passing'}]}";
         both.register(service);
         both.put("agent/check/pass/short?note=last", "");
-        Await.until(Await.PATIENCE, "the expiry of one check while the other is reported", () -> {
+        Await.until(Await.TIMEOUT, "the expiry of one check while the other is reported", () -> {
             both.send("agent/check/pass/long", "");
             return CatalogMirror.status(pair.store(), "short").equals("critical");
         });
@@ -249,7 +249,7 @@ class CatalogIT {
 
     @Test
     void activeAndAliasChecksReachTheSameStatus() throws Exception {
-        try (CheckedServer server = new CheckedServer(pair.cluster().folder())) {
+        try (CheckedServer server = new CheckedServer(pair.cluster().directory())) {
             String http = "'Interval':'1s','Timeout':'20s','HTTP':'http://" + server.http();
             String https = "'Interval':'1s','HTTP':'https://" + server.https() + "/status/200'";
             String post = "','Method':'POST','Header':{'X-Key':['a','b']},'Body':'ping'";
@@ -337,7 +337,7 @@ class CatalogIT {
         both.getAll("stays", "goes", "p");
         if (Effort.isLong()) {
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "the removal",
                     () -> pair.real().get("catalog/service/p").body().strip().equals("[]")
                             && pair.store().get("catalog/service/goes").body().equals("[]"));

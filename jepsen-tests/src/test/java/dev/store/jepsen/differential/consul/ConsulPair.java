@@ -22,7 +22,7 @@ public final class ConsulPair implements AutoCloseable {
     public static ConsulPair start(Map<String, String> storeSettings) {
         Cluster cluster = Cluster.start(1, storeSettings);
         try {
-            return new ConsulPair(cluster, RealConsul.start(cluster.folder(), RealConsul.LOOPBACK_NODE));
+            return new ConsulPair(cluster, RealConsul.start(cluster.directory(), RealConsul.LOOPBACK_NODE));
         } catch (RuntimeException | AssertionError e) {
             cluster.close();
             throw e;

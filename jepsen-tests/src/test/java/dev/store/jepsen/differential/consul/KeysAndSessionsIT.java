@@ -399,11 +399,11 @@ class KeysAndSessionsIT {
             side.send("PUT", "kv/~k?acquire=" + id, "");
             long renewed = System.nanoTime();
             side.send("PUT", "session/renew/" + id, "");
-            Await.until(Await.PATIENCE, "the release", () -> !side.send("GET", "kv/~k", "")
+            Await.until(Await.TIMEOUT, "the release", () -> !side.send("GET", "kv/~k", "")
                     .body()
                     .contains(id));
             long released = tensOfSecondsSince(renewed);
-            Await.until(Await.PATIENCE, "the end of the lock delay", () -> {
+            Await.until(Await.TIMEOUT, "the end of the lock delay", () -> {
                 // Renewing an expired session must not extend its lock delay.
                 side.send("PUT", "session/renew/" + id, "");
                 return side.send("PUT", "kv/~k?acquire=" + next, "").json().getAsBoolean();
@@ -424,7 +424,7 @@ class KeysAndSessionsIT {
                     .get("ID")
                     .getAsString();
             Await.until(
-                    Await.PATIENCE,
+                    Await.TIMEOUT,
                     "the invalidation of the session",
                     () -> !side.http().get("session/info/" + id).body().contains(id));
             return tensOfSecondsSince(registered);

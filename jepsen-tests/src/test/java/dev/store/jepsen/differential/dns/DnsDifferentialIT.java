@@ -124,7 +124,7 @@ class DnsDifferentialIT {
 
     /** Consul's agent copies its state to the catalog in the background. */
     private static void awaitAgentSync(String service) {
-        Await.until(Await.PATIENCE, "the agent's sync", () -> {
+        Await.until(Await.TIMEOUT, "the agent's sync", () -> {
             int agent = pair.real().get("agent/health/service/name/" + service).status();
             String catalog = pair.real().get("health/service/" + service).body();
             int synced = !catalog.contains(service) ? 404 : catalog.contains("\"critical\"") ? 503 : 200;
@@ -254,7 +254,7 @@ class DnsDifferentialIT {
         differs("dns-servers", "consul", Type.NS);
         // A lookup that takes more than a second leaves the CNAME alone.
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "the lookup",
                 () -> answers(store.ask("outside.service.consul", Type.A, Transport.UDP)) > 1);
         differs("dns-outside-names", "outside.service.consul", Type.A);
@@ -263,7 +263,7 @@ class DnsDifferentialIT {
     /** Reverse names and the parents of dotted names come from an index that may be a second old. */
     private static void awaitIndex(String name, int type) {
         Await.until(
-                Await.PATIENCE, name, () -> store.ask(name, type, Transport.UDP).getRcode() == Rcode.NOERROR);
+                Await.TIMEOUT, name, () -> store.ask(name, type, Transport.UDP).getRcode() == Rcode.NOERROR);
     }
 
     private void register(String node, String address, String serviceFields) {

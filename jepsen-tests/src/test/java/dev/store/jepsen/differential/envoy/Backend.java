@@ -75,7 +75,7 @@ final class Backend implements AutoCloseable {
                     return;
                 }
                 if (!request.header("x-wait-seconds").isEmpty()) {
-                    Await.pass(Duration.ofSeconds(Long.parseLong(request.header("x-wait-seconds"))));
+                    Await.sleep(Duration.ofSeconds(Long.parseLong(request.header("x-wait-seconds"))));
                 }
                 String response = "HTTP/1.1 " + request.headers().getOrDefault("x-status", "200")
                         + " OK\r\ncontent-length: 0\r\ninstance: " + port() + "\r\npath: "

@@ -53,7 +53,7 @@ final class Mesh implements AutoCloseable {
     }
 
     Path directory() {
-        return cluster.folder();
+        return cluster.directory();
     }
 
     ManagedChannel channel() {

@@ -381,7 +381,7 @@ class EtcdAuthIT {
     }
 
     private static String next(Queue<String> watch) {
-        return Await.answer(Await.PATIENCE, "a watch response", () -> Optional.ofNullable(watch.poll()));
+        return Await.value(Await.TIMEOUT, "a watch response", () -> Optional.ofNullable(watch.poll()));
     }
 
     /** Summaries of the responses and the end of a watch. */

@@ -41,8 +41,8 @@ class EtcdKeysIT {
         node.useProductMemory();
         node.start();
         store = new EtcdConnection(node.clientEndpoint());
-        etcd = RealEtcd.start(cluster.folder());
-        cluster.awaitReady(Await.PATIENCE);
+        etcd = RealEtcd.start(cluster.directory());
+        cluster.awaitReady(Await.TIMEOUT);
         try (KeyComparison fresh = new KeyComparison(etcd.connection(), store)) {
             fresh.same(grant(1, 3_600));
             fresh.same(get("a"));

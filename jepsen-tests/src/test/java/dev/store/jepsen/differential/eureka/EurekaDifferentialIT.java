@@ -237,10 +237,10 @@ class EurekaDifferentialIT {
         comparison.differs("eureka-renewal-time", "a renewal", moves.apply(real), moves.apply(store));
 
         same(register("LEASE", "'instanceId':'short','leaseInfo':{'durationInSecs':1}"));
-        Await.until(Await.PATIENCE, "the eviction", () -> !real.send(get("apps/LEASE"))
+        Await.until(Await.TIMEOUT, "the eviction", () -> !real.send(get("apps/LEASE"))
                 .body()
                 .contains("short"));
-        Await.until(Await.PATIENCE, "the expiry", () -> store.send(get("apps/LEASE"))
+        Await.until(Await.TIMEOUT, "the expiry", () -> store.send(get("apps/LEASE"))
                 .body()
                 .contains("DOWN"));
         differs("eureka-expired-lease", put("apps/LEASE/short"));
@@ -285,7 +285,7 @@ class EurekaDifferentialIT {
                 store.send(get("status")).statusCode());
         // The real server can remove an id with a slash only by eviction.
         Await.until(
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 "the eviction",
                 () -> real.send(get("apps/SLASH")).statusCode() == 404);
     }

@@ -30,7 +30,7 @@ final class SpringPair implements AutoCloseable {
             .endpoints(cluster.endpoints())
             .timeout(Duration.ofMinutes(1))
             .build();
-    private final Path git = cluster.folder().resolve("repository");
+    private final Path git = cluster.directory().resolve("repository");
     private final int port = Ports.free();
     private @Nullable PeerProcess server;
 
@@ -54,7 +54,7 @@ final class SpringPair implements AutoCloseable {
     }
 
     Path folder() {
-        return cluster.folder();
+        return cluster.directory();
     }
 
     String endpoints() {

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
  * Cleans up after killed runs: network namespaces, bridges, mounts and directories. Each name contains the id of the
  * process that created it, so the resources of a running process are left alone.
  */
-public final class Leftovers {
-    static final String FOLDER = "store-jepsen-";
+public final class LeftoverCleanup {
+    static final String DIRECTORY = "store-jepsen-";
 
     private static final Pattern SPACE = Pattern.compile("^(sj(\\d+)(?:x\\d+)?-\\S+)", Pattern.MULTILINE);
     private static final Pattern LINK = Pattern.compile("^\\d+: (j[bv](\\d+)x\\d+[a-z0-9]*)", Pattern.MULTILINE);
-    private static final Pattern OWNED = Pattern.compile(FOLDER + "(\\d+)-");
+    private static final Pattern OWNED = Pattern.compile(DIRECTORY + "(\\d+)-");
 
-    private Leftovers() {}
+    private LeftoverCleanup() {}
 
     /** Removes the resources of dead runs and returns their names. */
     public static List<String> remove() {
@@ -38,14 +38,14 @@ public final class Leftovers {
             }
         }
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        try (Stream<Path> folders = Files.list(temporary)) {
-            for (Path folder :
-                    folders.filter(path -> ownerIsDead(path.toString())).toList()) {
-                Node.deleteTree(folder);
-                removed.add(folder.toString());
+        try (Stream<Path> directories = Files.list(temporary)) {
+            for (Path directory :
+                    directories.filter(path -> ownerIsDead(path.toString())).toList()) {
+                Node.deleteTree(directory);
+                removed.add(directory.toString());
             }
         } catch (IOException e) {
-            throw new RigException("cannot list " + temporary, e);
+            throw new HarnessException("cannot list " + temporary, e);
         }
         return removed;
     }
@@ -66,10 +66,10 @@ public final class Leftovers {
     private static List<String> mounts() {
         try (Stream<String> lines = Files.lines(Path.of("/proc/mounts"))) {
             return lines.map(line -> line.split(" ", -1)[1])
-                    .filter(mount -> mount.contains(FOLDER))
+                    .filter(mount -> mount.contains(DIRECTORY))
                     .toList();
         } catch (IOException e) {
-            throw new RigException("cannot read /proc/mounts", e);
+            throw new HarnessException("cannot read /proc/mounts", e);
         }
     }
 

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
  * <p>Packets are dropped as they enter or leave the bridge, by one classic BPF program per pair of nodes and direction.
  * Neither side is notified of a drop, whereas a rejecting route would return an error immediately.
  */
-public final class Namespaces implements Network {
+public final class NamespaceNetwork implements Network {
     private static final int CLIENT_PORT = 7400;
     private static final int RAFT_PORT = 7401;
-    private static final String RIG = "254";
+    private static final String HARNESS_HOST_PART = "254";
     private static final Pattern DROPPED = Pattern.compile("dropped (\\d+)");
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
@@ -31,20 +31,20 @@ public final class Namespaces implements Network {
     /** The number of addresses assigned. None is reused, so that a stale address never leads to a different node. */
     private int addresses;
 
-    private Namespaces(String id, String subnet) {
+    private NamespaceNetwork(String id, String subnet) {
         this.id = id;
         this.bridge = "jb" + id;
         this.subnet = subnet;
     }
 
     /** The reason why network namespaces are unavailable on this machine, or an empty string if they are available. */
-    public static String obstacle() {
-        return Probe.OBSTACLE;
+    public static String unavailableReason() {
+        return Probe.UNAVAILABLE_REASON;
     }
 
     /** Tests once, on first use, whether a namespace can be created. */
     private static final class Probe {
-        static final String OBSTACLE = tryIt();
+        static final String UNAVAILABLE_REASON = tryIt();
 
         private static String tryIt() {
             if (!Shell.isRoot()) {
@@ -62,7 +62,7 @@ public final class Namespaces implements Network {
     }
 
     /** Creates a bridge without nodes. */
-    static Namespaces create() {
+    static NamespaceNetwork create() {
         String id = ProcessHandle.current().pid() + "x" + NUMBERS.incrementAndGet();
         String taken = Shell.run("ip", "-o", "-4", "addr", "show");
         String subnet;
@@ -70,20 +70,20 @@ public final class Namespaces implements Network {
             subnet = "10." + ThreadLocalRandom.current().nextInt(200, 250) + "."
                     + ThreadLocalRandom.current().nextInt(1, 250) + ".";
         } while (taken.contains(" " + subnet));
-        Namespaces made = new Namespaces(id, subnet);
+        NamespaceNetwork made = new NamespaceNetwork(id, subnet);
         try {
             Shell.run("ip", "link", "add", made.bridge, "type", "bridge", "forward_delay", "0");
-            Shell.run("ip", "addr", "add", subnet + RIG + "/24", "dev", made.bridge);
+            Shell.run("ip", "addr", "add", subnet + HARNESS_HOST_PART + "/24", "dev", made.bridge);
             Shell.run("ip", "link", "set", made.bridge, "up");
             return made;
-        } catch (RigException e) {
+        } catch (HarnessException e) {
             made.close();
             throw e;
         }
     }
 
     @Override
-    public synchronized Place place(String node) {
+    public synchronized NodeAddress place(String node) {
         String host = hosts.computeIfAbsent(node, name -> newHost());
         String space = space(node);
         Shell.run("ip", "netns", "add", space);
@@ -97,20 +97,20 @@ public final class Namespaces implements Network {
         return place(node, host);
     }
 
-    private Place place(String node, String host) {
-        return new Place(host, CLIENT_PORT, RAFT_PORT, List.of("ip", "netns", "exec", space(node)));
+    private NodeAddress place(String node, String host) {
+        return new NodeAddress(host, CLIENT_PORT, RAFT_PORT, List.of("ip", "netns", "exec", space(node)));
     }
 
     private String newHost() {
         addresses++;
-        if (addresses >= Integer.parseInt(RIG)) {
-            throw new RigException("no address is left in " + subnet + "0/24");
+        if (addresses >= Integer.parseInt(HARNESS_HOST_PART)) {
+            throw new HarnessException("no address is left in " + subnet + "0/24");
         }
         return subnet + addresses;
     }
 
     @Override
-    public synchronized Place move(String node) {
+    public synchronized NodeAddress move(String node) {
         String host = newHost();
         String before = String.valueOf(hosts.put(node, host));
         // Delete before adding: deleting the primary address of a subnet makes the kernel delete the others too.
@@ -127,22 +127,22 @@ public final class Namespaces implements Network {
     }
 
     @Override
-    public String rigHost() {
-        return subnet + RIG;
+    public String harnessHost() {
+        return subnet + HARNESS_HOST_PART;
     }
 
     /** Drops all packets from one node to another. The opposite direction is not affected. */
     public void cut(Node from, Node to) {
-        lose(from, to, 100);
+        dropPercent(from, to, 100);
     }
 
     /** Drops this percentage of the packets from one node to another, including those that go through proxies. */
-    public void lose(Node from, Node to, int percent) {
-        long rig = number(rigHost());
-        filter(from, "ingress", DropProgram.to(number(host(to)), rig, to.linkPorts(), percent));
-        if (!from.linkPorts().isEmpty()) {
+    public void dropPercent(Node from, Node to, int percent) {
+        long harness = number(harnessHost());
+        filter(from, "ingress", PacketDropProgram.to(number(host(to)), harness, to.proxyPorts(), percent));
+        if (!from.proxyPorts().isEmpty()) {
             // Also drop the responses on connections that {@code to} opened to the proxies of {@code from}.
-            filter(to, "egress", DropProgram.from(rig, from.linkPorts(), percent));
+            filter(to, "egress", PacketDropProgram.from(harness, from.proxyPorts(), percent));
         }
     }
 

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the faults of the TCP proxy against an echo server. */
 @Timeout(60)
-class LinkTest {
+class FaultProxyTest {
     private ServerSocket echo;
-    private Link link;
+    private FaultProxy link;
 
     @BeforeEach
     void listen() throws IOException {
@@ -27,7 +27,7 @@ class LinkTest {
         Thread thread = new Thread(this::serve, "echo");
         thread.setDaemon(true);
         thread.start();
-        link = Link.open("127.0.0.1", "127.0.0.1", echo.getLocalPort());
+        link = FaultProxy.open("127.0.0.1", "127.0.0.1", echo.getLocalPort());
     }
 
     @AfterEach
@@ -37,15 +37,15 @@ class LinkTest {
     }
 
     @Test
-    void passesOnWhatIsSent() throws IOException {
+    void forwardsData() throws IOException {
         try (Socket socket = connect()) {
             assertThat(echo(socket, 7)).isEqualTo(7);
         }
-        assertThat(link.held()).isZero();
+        assertThat(link.delayedChunks()).isZero();
     }
 
     @Test
-    void delaysWhatIsSent() throws IOException {
+    void delaysData() throws IOException {
         link.slow(Duration.ofMillis(60), Duration.ZERO);
         try (Socket socket = connect()) {
             long start = System.nanoTime();
@@ -56,12 +56,12 @@ class LinkTest {
             assertThat(System.nanoTime() - start)
                     .isGreaterThan(Duration.ofMillis(120).toNanos());
         }
-        assertThat(link.held()).isPositive();
+        assertThat(link.delayedChunks()).isPositive();
     }
 
     @Test
-    void letsLittleThrough() throws IOException {
-        link.narrow(10);
+    void limitsBandwidth() throws IOException {
+        link.limitBandwidth(10);
         try (Socket socket = connect()) {
             long start = System.nanoTime();
 
@@ -90,15 +90,15 @@ class LinkTest {
     }
 
     @Test
-    void keepsDeadConnectionsOpenAndCarriesNothing() throws IOException {
+    void keepsBlackholedConnectionsOpenAndDiscardsData() throws IOException {
         try (Socket socket = connect()) {
             assertThat(echo(socket, 7)).isEqualTo(7);
-            link.die();
+            link.blackhole();
             socket.setSoTimeout(200);
 
             assertThatThrownBy(() -> echo(socket, 8)).isInstanceOf(java.net.SocketTimeoutException.class);
         }
-        assertThat(link.swallowed()).isPositive();
+        assertThat(link.discardedBytes()).isPositive();
         link.heal();
         try (Socket socket = connect()) {
             assertThat(echo(socket, 9)).isEqualTo(9);
@@ -106,10 +106,10 @@ class LinkTest {
     }
 
     @Test
-    void leadsToWhereItsTargetIsNow() throws IOException {
+    void followsATargetThatMoves() throws IOException {
         AtomicInteger port = new AtomicInteger(echo.getLocalPort());
         try (ServerSocket other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-                Link moving = Link.open(
+                FaultProxy moving = FaultProxy.open(
                         "127.0.0.1", () -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port.get()))) {
             try (Socket socket = connect(moving)) {
                 assertThat(echo(socket, 7)).isEqualTo(7);
@@ -128,7 +128,7 @@ class LinkTest {
         return connect(link);
     }
 
-    private static Socket connect(Link link) throws IOException {
+    private static Socket connect(FaultProxy link) throws IOException {
         String[] endpoint = link.endpoint().split(":", -1);
         return new Socket(endpoint[0], Integer.parseInt(endpoint[1]));
     }

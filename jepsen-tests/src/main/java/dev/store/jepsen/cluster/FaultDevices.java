@@ -9,49 +9,49 @@ import org.jspecify.annotations.Nullable;
  *
  * @param disk its simulated disk, or null if its data is in an ordinary directory
  * @param shim its preloaded library, or null
- * @param raftLink the proxy in front of its Raft port, or null
- * @param clientLink the proxy in front of its client port, or null
+ * @param raftProxy the proxy in front of its Raft port, or null
+ * @param clientProxy the proxy in front of its client port, or null
  * @param patches jars or class directories that precede the distribution on the class path
  * @param productMemory whether the node runs with the product's default memory flags
  */
-record Gear(
-        @Nullable Disk disk,
+record FaultDevices(
+        @Nullable SimulatedDisk disk,
         @Nullable Shim shim,
-        @Nullable Link raftLink,
-        @Nullable Link clientLink,
+        @Nullable FaultProxy raftProxy,
+        @Nullable FaultProxy clientProxy,
         List<Path> patches,
         boolean productMemory) {
-    static final Gear NONE = new Gear(null, null, null, null, List.of(), false);
+    static final FaultDevices NONE = new FaultDevices(null, null, null, null, List.of(), false);
 
-    Gear {
+    FaultDevices {
         patches = List.copyOf(patches);
     }
 
     /** Returns a copy for a node that has moved. Existing proxies are replaced by proxies to the new address. */
-    Gear moved(String rigHost, Place place) {
-        closeLinks();
-        return new Gear(
+    FaultDevices moved(String harnessHost, NodeAddress place) {
+        closeProxies();
+        return new FaultDevices(
                 disk,
                 shim,
-                raftLink == null ? null : Link.open(rigHost, place.host(), place.raftPort()),
-                clientLink == null ? null : Link.open(rigHost, place.host(), place.clientPort()),
+                raftProxy == null ? null : FaultProxy.open(harnessHost, place.host(), place.raftPort()),
+                clientProxy == null ? null : FaultProxy.open(harnessHost, place.host(), place.clientPort()),
                 patches,
                 productMemory);
     }
 
     void close() {
-        closeLinks();
+        closeProxies();
         if (disk != null) {
             disk.close();
         }
     }
 
-    private void closeLinks() {
-        if (raftLink != null) {
-            raftLink.close();
+    private void closeProxies() {
+        if (raftProxy != null) {
+            raftProxy.close();
         }
-        if (clientLink != null) {
-            clientLink.close();
+        if (clientProxy != null) {
+            clientProxy.close();
         }
     }
 }

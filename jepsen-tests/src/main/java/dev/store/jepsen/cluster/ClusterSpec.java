@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
  * @param namespaces whether each node has its own network namespace
  * @param disks whether each node has a simulated disk
  * @param shims whether each node has a {@link Shim}
- * @param links whether each node is behind proxies
+ * @param proxies whether each node is behind proxies
  * @param patches jars or class directories that precede the distribution on the class path
  * @param state the initial data, or null for none; nodes with initial data get the product's default memory flags
  */
-public record Layout(
+public record ClusterSpec(
         int nodes,
         Map<String, String> settings,
         boolean namespaces,
         boolean disks,
         boolean shims,
-        boolean links,
+        boolean proxies,
         List<Path> patches,
         @Nullable PreparedState state) {
-    public Layout {
+    public ClusterSpec {
         settings = Map.copyOf(settings);
         patches = List.copyOf(patches);
     }
 
     /** Nodes on loopback without fault-injection devices. Only their processes can be killed or paused. */
-    public static Layout plain(int nodes, Map<String, String> settings) {
-        return new Layout(nodes, settings, false, false, false, false, List.of(), null);
+    public static ClusterSpec plain(int nodes, Map<String, String> settings) {
+        return new ClusterSpec(nodes, settings, false, false, false, false, List.of(), null);
     }
 }

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * A fault-injecting TCP proxy in front of one port of a node. It simulates delay, jitter, low bandwidth, resets and
  * blackholed connections, and does not need netem in the kernel.
  */
-public final class Link implements AutoCloseable {
+public final class FaultProxy implements AutoCloseable {
     private static final int CHUNK = 16 * 1024;
     private static final int QUEUE = 256;
     private static final int CONNECT_MS = 2_000;
@@ -34,36 +34,36 @@ public final class Link implements AutoCloseable {
     private final ServerSocket server;
     private final Supplier<InetSocketAddress> target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    private final AtomicLong held = new AtomicLong();
+    private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
+    private final AtomicLong delayedChunks = new AtomicLong();
     private final AtomicLong resets = new AtomicLong();
-    private final AtomicLong swallowed = new AtomicLong();
+    private final AtomicLong discardedBytes = new AtomicLong();
     private volatile long delayNanos;
     private volatile long jitterNanos;
     private volatile long bytesPerSecond;
-    private volatile boolean dead;
+    private volatile boolean blackholed;
 
-    private Link(ServerSocket server, Supplier<InetSocketAddress> target) {
+    private FaultProxy(ServerSocket server, Supplier<InetSocketAddress> target) {
         this.server = server;
         this.target = target;
     }
 
     /** Opens a proxy that listens on a free port of {@code host}. */
-    static Link open(String host, String targetHost, int targetPort) {
+    static FaultProxy open(String host, String targetHost, int targetPort) {
         return open(host, () -> new InetSocketAddress(targetHost, targetPort));
     }
 
     /** Opens a proxy to a target that may move. The target is resolved again for each connection. */
-    static Link open(String host, Supplier<InetSocketAddress> target) {
+    static FaultProxy open(String host, Supplier<InetSocketAddress> target) {
         try {
             ServerSocket server = new ServerSocket();
             server.setReuseAddress(true);
             server.bind(new InetSocketAddress(InetAddress.getByName(host), Ports.free()));
-            Link link = new Link(server, target);
+            FaultProxy link = new FaultProxy(server, target);
             daemon("jepsen-link", link::accept);
             return link;
         } catch (IOException e) {
-            throw new RigException("cannot listen on " + host, e);
+            throw new HarnessException("cannot listen on " + host, e);
         }
     }
 
@@ -83,22 +83,22 @@ public final class Link implements AutoCloseable {
     }
 
     /** Limits the bandwidth to this many bytes per second in each direction. 0 means unlimited. */
-    public void narrow(long bytes) {
+    public void limitBandwidth(long bytes) {
         bytesPerSecond = bytes;
     }
 
     /** Blackholes the proxy: connections stay open and new ones are accepted, but all data is discarded. */
-    public void die() {
-        dead = true;
+    public void blackhole() {
+        blackholed = true;
     }
 
     /** The open connections that sent data to the target within this time, ordered by total bytes, highest first. */
-    public List<Connection> activeConnections(Duration within) {
-        connections.removeIf(Connection::isClosed);
-        Map<Connection, Long> bytes = new HashMap<>();
+    public List<ProxiedConnection> activeConnections(Duration within) {
+        connections.removeIf(ProxiedConnection::isClosed);
+        Map<ProxiedConnection, Long> bytes = new HashMap<>();
         connections.stream().filter(one -> one.wasActive(within)).forEach(one -> bytes.put(one, one.bytes()));
         return bytes.entrySet().stream()
-                .sorted(Map.Entry.<Connection, Long>comparingByValue().reversed())
+                .sorted(Map.Entry.<ProxiedConnection, Long>comparingByValue().reversed())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -116,15 +116,15 @@ public final class Link implements AutoCloseable {
         delayNanos = 0;
         jitterNanos = 0;
         bytesPerSecond = 0;
-        if (dead) {
-            dead = false;
-            sockets.forEach(Link::abort);
+        if (blackholed) {
+            blackholed = false;
+            sockets.forEach(FaultProxy::abort);
         }
     }
 
     /** The number of chunks that were delayed. */
-    public long held() {
-        return held.get();
+    public long delayedChunks() {
+        return delayedChunks.get();
     }
 
     /** The number of connections that were reset. */
@@ -133,8 +133,8 @@ public final class Link implements AutoCloseable {
     }
 
     /** The number of bytes that were discarded. */
-    public long swallowed() {
-        return swallowed.get();
+    public long discardedBytes() {
+        return discardedBytes.get();
     }
 
     @Override
@@ -142,9 +142,9 @@ public final class Link implements AutoCloseable {
         try {
             server.close();
         } catch (IOException e) {
-            throw new RigException("cannot close " + endpoint(), e);
+            throw new HarnessException("cannot close " + endpoint(), e);
         }
-        sockets.forEach(Link::abort);
+        sockets.forEach(FaultProxy::abort);
     }
 
     private void accept() {
@@ -166,46 +166,46 @@ public final class Link implements AutoCloseable {
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
             sockets.add(far);
-            Connection connection = new Connection(near, () -> forget(near, far));
-            connections.removeIf(Connection::isClosed);
+            ProxiedConnection connection = new ProxiedConnection(near, () -> abortAll(near, far));
+            connections.removeIf(ProxiedConnection::isClosed);
             connections.add(connection);
             pipe(near, far, connection);
             pipe(far, near, connection);
         } catch (IOException e) {
-            forget(near, far);
+            abortAll(near, far);
         }
     }
 
     private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
-    private void pipe(Socket from, Socket to, Connection connection) {
+    private void pipe(Socket from, Socket to, ProxiedConnection connection) {
         BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(QUEUE);
         daemon("jepsen-link-read", () -> read(from, to, queue, connection));
         daemon("jepsen-link-write", () -> write(from, to, queue));
     }
 
-    private void read(Socket from, Socket to, BlockingQueue<Chunk> queue, Connection connection) {
+    private void read(Socket from, Socket to, BlockingQueue<Chunk> queue, ProxiedConnection connection) {
         byte[] buffer = new byte[CHUNK];
         try {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                if (dead || connection.isDead()) {
-                    swallowed.addAndGet(count);
+                if (blackholed || connection.isBlackholed()) {
+                    discardedBytes.addAndGet(count);
                     continue;
                 }
-                long due = System.nanoTime() + lateness() + connection.carry(from, count);
+                long due = System.nanoTime() + nextDelayNanos() + connection.recordTransfer(from, count);
                 queue.put(new Chunk(ByteBuffer.wrap(Arrays.copyOf(buffer, count)), due));
             }
             connections.remove(connection);
-            queue.put(new Chunk(ByteBuffer.allocate(0), System.nanoTime() + lateness()));
+            queue.put(new Chunk(ByteBuffer.allocate(0), System.nanoTime() + nextDelayNanos()));
         } catch (IOException e) {
-            forget(from, to);
+            abortAll(from, to);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private long lateness() {
+    private long nextDelayNanos() {
         long delay = delayNanos;
         long jitter = jitterNanos;
         return jitter == 0 ? delay : delay + ThreadLocalRandom.current().nextLong(jitter);
@@ -226,7 +226,7 @@ public final class Link implements AutoCloseable {
                             + TimeUnit.SECONDS.toNanos(chunk.bytes().remaining()) / rate;
                 }
                 if (wait > 0) {
-                    held.incrementAndGet();
+                    delayedChunks.incrementAndGet();
                     TimeUnit.NANOSECONDS.sleep(wait);
                 }
                 if (chunk.bytes().remaining() == 0) {
@@ -236,13 +236,13 @@ public final class Link implements AutoCloseable {
                 out.write(chunk.bytes().array());
             }
         } catch (IOException e) {
-            forget(from, to);
+            abortAll(from, to);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void forget(Socket... ended) {
+    private void abortAll(Socket... ended) {
         for (Socket socket : ended) {
             sockets.remove(socket);
             abort(socket);

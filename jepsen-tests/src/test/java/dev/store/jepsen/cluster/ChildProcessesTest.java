@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that child processes never outlive the JVM that started them. */
 @Timeout(60)
-class SpawnerTest {
+class ChildProcessesTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     /** A main class that starts a long-running child, writes the child's process id to a file, and waits. */
@@ -27,52 +27,52 @@ class SpawnerTest {
         private Parent() {}
 
         public static void main(String[] arguments) throws Exception {
-            Path folder = Path.of(arguments[0]);
-            Process child = Spawner.start(
+            Path directory = Path.of(arguments[0]);
+            Process child = ChildProcesses.start(
                     List.of("sleep", "1000"),
-                    folder,
-                    folder.resolve("child.log").toFile(),
+                    directory,
+                    directory.resolve("child.log").toFile(),
                     Map.of());
-            Path pid = folder.resolve("pid.part");
+            Path pid = directory.resolve("pid.part");
             Files.writeString(pid, Long.toString(child.pid()));
-            Files.move(pid, folder.resolve("pid"));
+            Files.move(pid, directory.resolve("pid"));
             child.waitFor();
         }
     }
 
     @Test
     @Tag("full")
-    void aChildDoesNotOutliveAJvmThatIsKilled(@TempDir Path folder) throws Exception {
+    void aChildDoesNotOutliveAJvmThatIsKilled(@TempDir Path directory) throws Exception {
         assertTrue(Files.isExecutable(Path.of("/usr/bin/setpriv")), "needs setpriv");
-        ProcessHandle child = childOf(folder, Process::destroyForcibly);
+        ProcessHandle child = childOf(directory, Process::destroyForcibly);
 
         child.onExit().get(30, TimeUnit.SECONDS);
         assertThat(child.isAlive()).isFalse();
     }
 
     @Test
-    void aChildDoesNotOutliveAJvmThatEnds(@TempDir Path folder) throws Exception {
-        ProcessHandle child = childOf(folder, Process::destroy);
+    void aChildDoesNotOutliveAJvmThatExits(@TempDir Path directory) throws Exception {
+        ProcessHandle child = childOf(directory, Process::destroy);
 
         child.onExit().get(30, TimeUnit.SECONDS);
         assertThat(child.isAlive()).isFalse();
     }
 
     @Test
-    void aPausedProcessIsKilledToo(@TempDir Path folder) throws Exception {
-        Process process = Spawner.start(List.of("sleep", "1000"), folder, new File("/dev/null"), Map.of());
+    void aPausedProcessIsKilledToo(@TempDir Path directory) throws Exception {
+        Process process = ChildProcesses.start(List.of("sleep", "1000"), directory, new File("/dev/null"), Map.of());
 
-        assertThat(Spawner.isStopped(process.pid())).isFalse();
-        Spawner.signal(process.pid(), "STOP");
-        Await.until(WAIT, "its threads to stop", () -> Spawner.isStopped(process.pid()));
+        assertThat(ChildProcesses.isStopped(process.pid())).isFalse();
+        ChildProcesses.signal(process.pid(), "STOP");
+        Await.until(WAIT, "its threads to stop", () -> ChildProcesses.isStopped(process.pid()));
         process.destroyForcibly();
 
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(() -> Spawner.signal(process.pid(), "CONT")).isInstanceOf(RigException.class);
+        assertThatThrownBy(() -> ChildProcesses.signal(process.pid(), "CONT")).isInstanceOf(HarnessException.class);
     }
 
     @Test
-    void whatDoesNotComeIsNamed() {
+    void aTimeoutNamesTheAwaitedEvent() {
         assertThatThrownBy(() -> Await.until(Duration.ofMillis(50), "rain", () -> {
                     throw new IllegalStateException("sunny");
                 }))
@@ -84,16 +84,16 @@ class SpawnerTest {
         void of(Process parent);
     }
 
-    private static ProcessHandle childOf(Path folder, End end) throws IOException, InterruptedException {
+    private static ProcessHandle childOf(Path directory, End end) throws IOException, InterruptedException {
         Process parent = new ProcessBuilder(
                         Distribution.java(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Parent.class.getName(),
-                        folder.toString())
+                        directory.toString())
                 .inheritIO()
                 .start();
-        Path pid = folder.resolve("pid");
+        Path pid = directory.resolve("pid");
         Await.until(WAIT, "the child", () -> Files.exists(pid));
         ProcessHandle child =
                 ProcessHandle.of(Long.parseLong(Files.readString(pid))).orElseThrow();

@@ -9,15 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a copy of a directory is complete and independent, and preserves hard links. */
-class FolderCopyTest {
+class DirectoryCopyTest {
     @Test
-    void copyHoldsAllFilesAndIsApartFromItsOriginal(@TempDir Path folder) throws IOException {
-        Path source = Files.createDirectories(folder.resolve("source"));
+    void aCopyHasAllFilesAndIsIndependentOfTheOriginal(@TempDir Path directory) throws IOException {
+        Path source = Files.createDirectories(directory.resolve("source"));
         Files.createDirectories(source.resolve("empty"));
         Files.writeString(Files.createDirectories(source.resolve("a/b")).resolve("file"), "before");
-        Path target = folder.resolve("new/target");
+        Path target = directory.resolve("new/target");
 
-        FolderCopy.copy(source, target);
+        DirectoryCopy.copy(source, target);
         Files.writeString(source.resolve("a/b/file"), "after");
 
         assertThat(target.resolve("a/b/file")).hasContent("before");
@@ -25,14 +25,14 @@ class FolderCopyTest {
     }
 
     @Test
-    void aFileWithTwoNamesIsCopiedOnce(@TempDir Path folder) throws IOException {
-        Path source = Files.createDirectories(folder.resolve("source/db"));
+    void hardLinksArePreserved(@TempDir Path directory) throws IOException {
+        Path source = Files.createDirectories(directory.resolve("source/db"));
         Files.writeString(source.resolve("table"), "rows");
-        Path snapshot = Files.createDirectories(folder.resolve("source/snapshots"));
+        Path snapshot = Files.createDirectories(directory.resolve("source/snapshots"));
         Files.createLink(snapshot.resolve("table"), source.resolve("table"));
-        Path target = folder.resolve("target");
+        Path target = directory.resolve("target");
 
-        FolderCopy.copy(folder.resolve("source"), target);
+        DirectoryCopy.copy(directory.resolve("source"), target);
 
         assertThat(target.resolve("snapshots/table")).hasContent("rows");
         assertThat(Files.isSameFile(target.resolve("db/table"), target.resolve("snapshots/table")))

@@ -15,24 +15,24 @@ import java.nio.file.StandardOpenOption;
  * <p>A power loss is simulated by copying the image and mounting the copy. The file system does not commit its journal
  * by itself for five minutes ({@code commit=300}), so the copy lacks all data that was not synced.
  */
-public final class Disk implements AutoCloseable {
+public final class SimulatedDisk implements AutoCloseable {
     private static final int MIB = 1024 * 1024;
     private static final int CANARY_BYTES = 4096;
 
-    private final Path folder;
+    private final Path directory;
     private final Path mount;
     private Path image;
     private int losses;
     private boolean mounted;
 
-    private Disk(Path folder, Path mount) {
-        this.folder = folder;
+    private SimulatedDisk(Path directory, Path mount) {
+        this.directory = directory;
         this.mount = mount;
-        this.image = folder.resolve("disk-0.img");
+        this.image = directory.resolve("disk-0.img");
     }
 
     /** The reason why simulated disks are unavailable on this machine, or an empty string if they are available. */
-    public static String obstacle() {
+    public static String unavailableReason() {
         if (!Shell.isRoot()) {
             return "simulated disks need root";
         }
@@ -40,8 +40,8 @@ public final class Disk implements AutoCloseable {
     }
 
     /** Creates and mounts a file system of this size. */
-    static Disk create(Path folder, Path mount, int sizeMib) {
-        Disk disk = new Disk(folder, mount);
+    static SimulatedDisk create(Path directory, Path mount, int sizeMib) {
+        SimulatedDisk disk = new SimulatedDisk(directory, mount);
         try {
             Files.createDirectories(mount);
             try (RandomAccessFile file = new RandomAccessFile(disk.image.toFile(), "rw")) {
@@ -67,14 +67,14 @@ public final class Disk implements AutoCloseable {
      * Simulates a power loss, which discards unsynced data. The node's process must have exited.
      *
      * @return evidence that the fault took effect: of two files written just before, only the synced one survived
-     * @throws RigException if the synced file was lost or the unsynced file survived
+     * @throws HarnessException if the synced file was lost or the unsynced file survived
      */
     String losePower() {
         Path synced = mount.resolve("canary-synced");
         Path unsynced = mount.resolve("canary-unsynced-" + losses);
         write(synced, true);
         write(unsynced, false);
-        Path after = folder.resolve("disk-" + ++losses + ".img");
+        Path after = directory.resolve("disk-" + ++losses + ".img");
         Shell.run("cp", "--sparse=always", image.toString(), after.toString());
         unmount();
         try {
@@ -88,7 +88,7 @@ public final class Disk implements AutoCloseable {
             boolean kept = Files.exists(synced) && Files.size(synced) == CANARY_BYTES;
             boolean lost = !Files.exists(unsynced) || Files.size(unsynced) == 0;
             if (!kept || !lost) {
-                throw new RigException("the simulated power loss did not work: the synced file is "
+                throw new HarnessException("the simulated power loss did not work: the synced file is "
                         + (kept ? "there" : "gone") + ", the unsynced file is " + (lost ? "gone" : "there"));
             }
             Files.delete(synced);
@@ -115,7 +115,7 @@ public final class Disk implements AutoCloseable {
     }
 
     /** Fills the disk until only this many bytes are free. {@link #free} deletes the filler file. */
-    public void leave(long bytes) {
+    public void fillUntilFree(long bytes) {
         Shell.run(
                 "fallocate",
                 "--length",

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Clones of nodes, which run on copies of the originals' data directories. Closing kills and deletes the clones. */
-public final class Copies implements AutoCloseable {
+public final class ClonedNodes implements AutoCloseable {
     private final Network network;
-    private final Path folder;
+    private final Path directory;
     private final List<Node> nodes = new ArrayList<>();
 
-    Copies(Network network, Path folder) {
+    ClonedNodes(Network network, Path directory) {
         this.network = network;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /** The clones, in the order of their originals. */
@@ -25,7 +25,7 @@ public final class Copies implements AutoCloseable {
 
     void add(Node original) {
         String place = place(nodes.size());
-        Path home = folder.resolve(place);
+        Path home = directory.resolve(place);
         try {
             Files.createDirectories(home);
         } catch (IOException e) {
@@ -41,7 +41,7 @@ public final class Copies implements AutoCloseable {
             network.leave(place(i));
         }
         nodes.clear();
-        Node.deleteTree(folder);
+        Node.deleteTree(directory);
     }
 
     private static String place(int number) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the BPF programs that drop packets, by running them in a small interpreter. */
-class DropProgramTest {
+class PacketDropProgramTest {
     private static final int A = 0x0ac80101;
     private static final int B = 0x0ac80102;
     private static final int RIG = 0x0ac801fe;
@@ -16,8 +16,8 @@ class DropProgramTest {
     private static final List<Integer> PORTS_OF_B = List.of(20_001, 20_002);
 
     @Test
-    void whatGoesToTheHostIsDroppedAndNothingElse() {
-        String program = DropProgram.to(B, RIG, NO_PORTS, 100);
+    void onlyPacketsToTheHostAreDropped() {
+        String program = PacketDropProgram.to(B, RIG, NO_PORTS, 100);
 
         assertThat(passes(program, tcp(A, 40_000, B, 7401), 0)).isFalse();
         assertThat(passes(program, tcp(A, 40_000, RIG, 20_001), 0)).isTrue();
@@ -25,8 +25,8 @@ class DropProgramTest {
     }
 
     @Test
-    void whatGoesToTheProxiesOfTheHostIsDroppedToo() {
-        String program = DropProgram.to(B, RIG, PORTS_OF_B, 100);
+    void packetsToTheProxiesOfTheHostAreDroppedToo() {
+        String program = PacketDropProgram.to(B, RIG, PORTS_OF_B, 100);
 
         assertThat(passes(program, tcp(A, 40_000, B, 7401), 0)).isFalse();
         assertThat(passes(program, tcp(A, 40_000, RIG, 20_001), 0)).isFalse();
@@ -40,8 +40,8 @@ class DropProgramTest {
     }
 
     @Test
-    void whatComesFromTheProxiesOfTheHostIsDropped() {
-        String program = DropProgram.from(RIG, PORTS_OF_B, 100);
+    void packetsFromTheProxiesOfTheHostAreDropped() {
+        String program = PacketDropProgram.from(RIG, PORTS_OF_B, 100);
 
         assertThat(passes(program, tcp(RIG, 20_001, A, 40_000), 0)).isFalse();
         assertThat(passes(program, tcp(RIG, 20_002, A, 40_000), 0)).isFalse();
@@ -51,8 +51,8 @@ class DropProgramTest {
     }
 
     @Test
-    void somePacketsOfTheChosenOnesAreDropped() {
-        String program = DropProgram.to(B, RIG, PORTS_OF_B, 20);
+    void aPercentageOfTheMatchingPacketsIsDropped() {
+        String program = PacketDropProgram.to(B, RIG, PORTS_OF_B, 20);
         long aFifth = (1L << 32) / 100 * 20;
 
         for (ByteBuffer packet : List.of(tcp(A, 40_000, B, 7401), tcp(A, 40_000, RIG, 20_002))) {

@@ -3,15 +3,15 @@ package dev.store.jepsen.cluster;
 import java.util.List;
 
 /** A network with all nodes on 127.0.0.1. It needs no privileges, but cannot be partitioned. */
-final class Loopback implements Network {
+final class LoopbackNetwork implements Network {
     @Override
-    public Place place(String node) {
-        return new Place("127.0.0.1", Ports.free(), Ports.free(), List.of());
+    public NodeAddress place(String node) {
+        return new NodeAddress("127.0.0.1", Ports.free(), Ports.free(), List.of());
     }
 
     /** On loopback, a new address is a new pair of ports. */
     @Override
-    public Place move(String node) {
+    public NodeAddress move(String node) {
         return place(node);
     }
 
@@ -21,7 +21,7 @@ final class Loopback implements Network {
     }
 
     @Override
-    public String rigHost() {
+    public String harnessHost() {
         return "127.0.0.1";
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Starts processes that do not outlive this JVM. A shutdown hook kills them on a normal exit. Where {@code setpriv} is
  * installed, the kernel also kills them when this JVM is killed.
  */
-public final class Spawner {
+public final class ChildProcesses {
     private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -38,17 +38,17 @@ public final class Spawner {
                 .addShutdownHook(new Thread(() -> RUNNING.forEach(Process::destroyForcibly), "jepsen-reaper"));
     }
 
-    private Spawner() {}
+    private ChildProcesses() {}
 
     /** Starts a process and appends its standard output and standard error to a file. */
-    public static Process start(List<String> command, Path folder, File output, java.util.Map<String, String> env) {
+    public static Process start(List<String> command, Path directory, File output, java.util.Map<String, String> env) {
         List<String> tied = new ArrayList<>();
         if (Files.isExecutable(SETPRIV)) {
             tied.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL", "--"));
         }
         tied.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(tied)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output));
@@ -59,10 +59,10 @@ public final class Spawner {
             RUNNING.add(process);
             return process;
         } catch (ExecutionException e) {
-            throw new RigException("cannot start " + command, e.getCause());
+            throw new HarnessException("cannot start " + command, e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while starting " + command, e);
+            throw new HarnessException("interrupted while starting " + command, e);
         }
     }
 
@@ -74,22 +74,22 @@ public final class Spawner {
                     .start();
             String output = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!kill.waitFor(60, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-                throw new RigException("kill -" + name + " " + pid + " failed: " + output.strip());
+                throw new HarnessException("kill -" + name + " " + pid + " failed: " + output.strip());
             }
         } catch (IOException e) {
-            throw new RigException("cannot run /bin/kill", e);
+            throw new HarnessException("cannot run /bin/kill", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RigException("interrupted while sending " + name + " to " + pid, e);
+            throw new HarnessException("interrupted while sending " + name + " to " + pid, e);
         }
     }
 
     /** Whether every thread of a process has been stopped by a signal (state T in proc(5)). */
     static boolean isStopped(long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-            return threads.allMatch(Spawner::isStoppedThread);
+            return threads.allMatch(ChildProcesses::isStoppedThread);
         } catch (IOException e) {
-            throw new RigException("cannot list the threads of process " + pid, e);
+            throw new HarnessException("cannot list the threads of process " + pid, e);
         }
     }
 

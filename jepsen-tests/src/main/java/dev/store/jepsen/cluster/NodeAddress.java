@@ -10,8 +10,8 @@ import java.util.List;
  * @param raftPort its port for other members
  * @param launch the command prefix that starts a process in the node's network namespace
  */
-record Place(String host, int clientPort, int raftPort, List<String> launch) {
-    Place {
+record NodeAddress(String host, int clientPort, int raftPort, List<String> launch) {
+    NodeAddress {
         launch = List.copyOf(launch);
     }
 }

@@ -11,7 +11,7 @@ import java.util.StringJoiner;
  * jump-if-true, jump-if-false and operand of each (see the kernel's Documentation/networking/filter.rst). The program
  * expects Ethernet frames that carry IPv4 without options.
  */
-final class DropProgram {
+final class PacketDropProgram {
     private static final int LOAD_HALF = 0x28;
     private static final int LOAD_WORD = 0x20;
     private static final int JUMP_EQUAL = 0x15;
@@ -34,16 +34,16 @@ final class DropProgram {
 
     private final List<Instruction> instructions = new ArrayList<>();
 
-    private DropProgram() {}
+    private PacketDropProgram() {}
 
     /** A jump target: the next instruction, the code for matching packets, or the code that lets a packet pass. */
-    private enum To {
+    private enum JumpTarget {
         NEXT,
         CHOSEN,
         PASS
     }
 
-    private record Instruction(int operation, To ifTrue, To ifFalse, long operand) {}
+    private record Instruction(int operation, JumpTarget ifTrue, JumpTarget ifFalse, long operand) {}
 
     /**
      * Builds a program that drops packets to a host or to the proxies in front of its ports.
@@ -53,53 +53,53 @@ final class DropProgram {
      * @param percent the percentage of matching packets to drop
      */
     static String to(long host, long proxy, List<Integer> proxyPorts, int percent) {
-        DropProgram program = new DropProgram();
+        PacketDropProgram program = new PacketDropProgram();
         program.ipv4();
         program.load(LOAD_WORD, DESTINATION);
-        program.jump(JUMP_EQUAL, host, To.CHOSEN, proxyPorts.isEmpty() ? To.PASS : To.NEXT);
+        program.jump(JUMP_EQUAL, host, JumpTarget.CHOSEN, proxyPorts.isEmpty() ? JumpTarget.PASS : JumpTarget.NEXT);
         if (!proxyPorts.isEmpty()) {
-            program.jump(JUMP_EQUAL, proxy, To.NEXT, To.PASS);
+            program.jump(JUMP_EQUAL, proxy, JumpTarget.NEXT, JumpTarget.PASS);
             program.port(DESTINATION_PORT, proxyPorts);
         }
-        return program.ends(percent);
+        return program.finish(percent);
     }
 
     /** Builds a program that drops packets from proxies. {@code proxyPorts} must not be empty. */
     static String from(long proxy, List<Integer> proxyPorts, int percent) {
-        DropProgram program = new DropProgram();
+        PacketDropProgram program = new PacketDropProgram();
         program.ipv4();
         program.load(LOAD_WORD, SOURCE);
-        program.jump(JUMP_EQUAL, proxy, To.NEXT, To.PASS);
+        program.jump(JUMP_EQUAL, proxy, JumpTarget.NEXT, JumpTarget.PASS);
         program.port(SOURCE_PORT, proxyPorts);
-        return program.ends(percent);
+        return program.finish(percent);
     }
 
     private void ipv4() {
         load(LOAD_HALF, ETHERNET_TYPE);
-        jump(JUMP_EQUAL, IPV4, To.NEXT, To.PASS);
+        jump(JUMP_EQUAL, IPV4, JumpTarget.NEXT, JumpTarget.PASS);
     }
 
     private void port(int offset, List<Integer> ports) {
         load(LOAD_HALF, offset);
         for (int i = 0; i < ports.size(); i++) {
-            jump(JUMP_EQUAL, ports.get(i), To.CHOSEN, i == ports.size() - 1 ? To.PASS : To.NEXT);
+            jump(JUMP_EQUAL, ports.get(i), JumpTarget.CHOSEN, i == ports.size() - 1 ? JumpTarget.PASS : JumpTarget.NEXT);
         }
     }
 
     private void load(int operation, long offset) {
-        instructions.add(new Instruction(operation, To.NEXT, To.NEXT, offset));
+        instructions.add(new Instruction(operation, JumpTarget.NEXT, JumpTarget.NEXT, offset));
     }
 
-    private void jump(int operation, long operand, To ifTrue, To ifFalse) {
+    private void jump(int operation, long operand, JumpTarget ifTrue, JumpTarget ifFalse) {
         instructions.add(new Instruction(operation, ifTrue, ifFalse, operand));
     }
 
     /** Appends the actions for matching and non-matching packets, and returns the program text. */
-    private String ends(int percent) {
+    private String finish(int percent) {
         int chosen = instructions.size();
         if (percent < 100) {
             load(LOAD_WORD, RANDOM);
-            jump(JUMP_AT_LEAST, (1L << 32) / 100 * percent, To.PASS, To.NEXT);
+            jump(JUMP_AT_LEAST, (1L << 32) / 100 * percent, JumpTarget.PASS, JumpTarget.NEXT);
         }
         load(RETURN, DROP);
         load(RETURN, PASS);
@@ -114,7 +114,7 @@ final class DropProgram {
         return code.toString();
     }
 
-    private static int distance(int at, To to, int chosen, int pass) {
+    private static int distance(int at, JumpTarget to, int chosen, int pass) {
         return switch (to) {
             case NEXT -> 0;
             case CHOSEN -> chosen - at - 1;

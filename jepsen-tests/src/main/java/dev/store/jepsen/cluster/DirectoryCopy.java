@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Copies a directory tree, preserving hard links. */
-final class FolderCopy {
-    private FolderCopy() {}
+final class DirectoryCopy {
+    private DirectoryCopy() {}
 
     /**
      * Copies a directory to a path that does not exist yet. Hard links are preserved because a data directory shares

@@ -4,16 +4,16 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One TCP connection through a {@link Link}. It can be delayed, reset or blackholed without affecting the others. */
-public final class Connection {
+/** One TCP connection through a {@link FaultProxy}. It can be delayed, reset or blackholed without affecting the others. */
+public final class ProxiedConnection {
     private final Socket client;
     private final Runnable reset;
     private final AtomicLong bytes = new AtomicLong();
     private volatile long activeAtNanos = System.nanoTime();
     private volatile long delayNanos;
-    private volatile boolean dead;
+    private volatile boolean blackholed;
 
-    Connection(Socket client, Runnable reset) {
+    ProxiedConnection(Socket client, Runnable reset) {
         this.client = client;
         this.reset = reset;
     }
@@ -29,12 +29,12 @@ public final class Connection {
     }
 
     /** Drops all data from now on, and keeps both ends open. */
-    public void die() {
-        dead = true;
+    public void blackhole() {
+        blackholed = true;
     }
 
     /** Counts bytes that were read from one end, and returns their delay in nanoseconds. */
-    long carry(Socket from, int count) {
+    long recordTransfer(Socket from, int count) {
         if (!from.equals(client)) {
             return 0;
         }
@@ -51,8 +51,8 @@ public final class Connection {
         return System.nanoTime() - activeAtNanos < within.toNanos();
     }
 
-    boolean isDead() {
-        return dead;
+    boolean isBlackholed() {
+        return blackholed;
     }
 
     boolean isClosed() {

@@ -1,10 +1,10 @@
 package dev.store.jepsen.cluster;
 
 /** Thrown when a fault did not take effect, which makes the run inconclusive. */
-public final class NoBiteException extends RigException {
+public final class IneffectiveFaultException extends HarnessException {
     private static final long serialVersionUID = 1L;
 
-    public NoBiteException(String message) {
+    public IneffectiveFaultException(String message) {
         super(message);
     }
 }
