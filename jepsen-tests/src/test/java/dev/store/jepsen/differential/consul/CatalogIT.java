@@ -3,7 +3,7 @@ package dev.store.jepsen.differential.consul;
 import com.google.gson.JsonElement;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.differential.Comparison;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ class CatalogIT {
 
     @Test
     void randomRequestsGiveTheSameResults() {
-        new RandomCatalogRequests(Effort.seed(), both).run(Effort.count(120, 2_500));
+        new RandomCatalogRequests(FuzzSettings.seed(), both).run(FuzzSettings.count(120, 2_500));
     }
 
     @Test
@@ -335,7 +335,7 @@ class CatalogIT {
             both.put("agent/check/fail/service:" + id, "");
         }
         both.getAll("stays", "goes", "p");
-        if (Effort.isLong()) {
+        if (FuzzSettings.isLong()) {
             Await.until(
                     Await.TIMEOUT,
                     "the removal",

@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.differential.Comparison;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import dev.store.jepsen.differential.consul.KeyMirror.Side;
 import java.time.Duration;
 import java.util.List;
@@ -55,8 +55,8 @@ class KeysAndSessionsIT {
 
     @Test
     void randomSequences() {
-        for (int sequence = 0; sequence < Effort.count(3, 40); sequence++) {
-            new RandomKeyRequests(new KeyMirror(pair, comparison, "random" + sequence + "/"), Effort.seed() + sequence)
+        for (int sequence = 0; sequence < FuzzSettings.count(3, 40); sequence++) {
+            new RandomKeyRequests(new KeyMirror(pair, comparison, "random" + sequence + "/"), FuzzSettings.seed() + sequence)
                     .run(80);
         }
     }

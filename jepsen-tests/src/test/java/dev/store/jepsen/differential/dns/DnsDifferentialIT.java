@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Ports;
 import dev.store.jepsen.differential.Comparison;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import dev.store.jepsen.differential.consul.ConsulHttp;
 import dev.store.jepsen.differential.consul.ConsulPair;
 import dev.store.jepsen.differential.dns.DnsClient.Transport;
@@ -205,9 +205,9 @@ class DnsDifferentialIT {
 
     @Test
     void randomRegistrationsGiveTheSameRecords() {
-        RandomCatalog catalog = new RandomCatalog(Effort.seed());
+        RandomCatalog catalog = new RandomCatalog(FuzzSettings.seed());
         boolean equal = true;
-        for (int step = 0; equal && step < Effort.count(50, 1_500); step++) {
+        for (int step = 0; equal && step < FuzzSettings.count(50, 1_500); step++) {
             RandomCatalog.Change change = catalog.nextChange();
             put(change.path(), change.body());
             for (int i = 0; i < 8; i++) {

@@ -12,7 +12,7 @@ import dev.store.api.v1.XdsClient;
 import dev.store.api.v1.XdsClientKind;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import io.grpc.StatusRuntimeException;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.IOException;
@@ -63,11 +63,11 @@ class EnvoyIT {
 
     @Test
     void explainEnvoyAndTheJavaClientAgreeOnRandomPoliciesAndRequests() throws IOException {
-        try (RoutingProperty property = new RoutingProperty(mesh, cluster.endpoints(), Effort.seed())) {
-            for (int round = 0; round < Effort.count(8, 100); round++) {
-                property.round(round, Effort.count(60, 100));
+        try (RoutingProperty property = new RoutingProperty(mesh, cluster.endpoints(), FuzzSettings.seed())) {
+            for (int round = 0; round < FuzzSettings.count(8, 100); round++) {
+                property.round(round, FuzzSettings.count(60, 100));
             }
-            System.out.println("seed " + Effort.seed() + ": " + property.counts());
+            System.out.println("seed " + FuzzSettings.seed() + ": " + property.counts());
             assertThat(property.counts()).containsKeys("through one policy", "through two policies");
         }
     }
@@ -75,10 +75,10 @@ class EnvoyIT {
     @Test
     void envoyAcceptsEveryRegularExpressionThatStoreAccepts() throws IOException {
         Envoy envoy = mesh.envoy();
-        RandomTraffic random = new RandomTraffic(Effort.seed());
+        RandomTraffic random = new RandomTraffic(FuzzSettings.seed());
         List<String> regexes = new ArrayList<>(
                 List.of("/files(/[a-z0-9]{1,64}){1,20}", "\\pL{1000}", "/u/\\pL{1,255}", "(a{31}){32}"));
-        Stream.generate(random::regex).limit(Effort.count(40, 600)).forEach(regexes::add);
+        Stream.generate(random::regex).limit(FuzzSettings.count(40, 600)).forEach(regexes::add);
         List<String> accepted = new ArrayList<>();
         for (String regex : regexes) {
             String match = random.oneOf(
@@ -93,7 +93,7 @@ class EnvoyIT {
             }
         }
         System.out.println(
-                "seed " + Effort.seed() + ": accepted " + accepted.size() + " of " + regexes.size() + " expressions");
+                "seed " + FuzzSettings.seed() + ": accepted " + accepted.size() + " of " + regexes.size() + " expressions");
         assertThat(accepted).startsWith("/u/\\pL{1,255}", "(a{31}){32}");
     }
 
@@ -119,8 +119,8 @@ class EnvoyIT {
                 ":",
                 "[]",
                 "::00001");
-        RandomTraffic random = new RandomTraffic(Effort.seed());
-        for (int i = 0; i < Effort.count(addresses.size(), 300); i++) {
+        RandomTraffic random = new RandomTraffic(FuzzSettings.seed());
+        for (int i = 0; i < FuzzSettings.count(addresses.size(), 300); i++) {
             String address = addresses.get(i % addresses.size());
             String service = random.oneOf(
                     List.of("odd", "Odd", "odd:1", "odd.", ":", ".", "@", "outbound", "server:odd", "a:b:c"));
@@ -384,7 +384,7 @@ class EnvoyIT {
         Envoy envoy = mesh.envoy();
         mesh.sync(envoy);
         assertThat(envoy.admin("/config_dump?resource=dynamic_listeners")).contains("\"stream_idle_timeout\": \"0s\"");
-        String seconds = Integer.toString(Effort.count(0, 310));
+        String seconds = Integer.toString(FuzzSettings.count(0, 310));
         assertThat(envoy.send("GET", "slow", "/", Map.of("x-wait-seconds", seconds))
                         .status())
                 .isEqualTo(200);

@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.differential.Comparison;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
@@ -105,9 +105,9 @@ class EtcdAuthIT {
 
     @Test
     void randomChangesOfUsersAndRolesHaveTheSameEffect() {
-        Random random = new Random(Effort.seed());
+        Random random = new Random(FuzzSettings.seed());
         Map<String, String> passwords = new HashMap<>();
-        for (int step = 0; step < Effort.count(250, 6_000); step++) {
+        for (int step = 0; step < FuzzSettings.count(250, 6_000); step++) {
             String user = "u" + random.nextInt(3);
             String role = "r" + random.nextInt(3);
             String keys = pick(
@@ -189,7 +189,7 @@ class EtcdAuthIT {
         List<Queue<String>> watches = List.of(watch(both.real, "fleet", "fleet"), watch(both.store, "fleet", "fleet"));
         sameNext("created", watches);
 
-        for (int i = 0; i < Effort.count(150, 5_000); i++) {
+        for (int i = 0; i < FuzzSettings.count(150, 5_000); i++) {
             logIn("fleet", "pw");
         }
         same("fleet", "kv/put", KEY.formatted(base64("fleet")));

@@ -12,7 +12,7 @@ import com.google.gson.JsonParser;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ class EtcdKeysIT {
 
     @Test
     void randomRequestsHaveTheSameResults() {
-        new RandomSequence(servers, Effort.seed()).run(Effort.count(600, 5_000));
+        new RandomSequence(servers, FuzzSettings.seed()).run(FuzzSettings.count(600, 5_000));
     }
 
     @Test

@@ -15,7 +15,7 @@ import static dev.store.jepsen.differential.etcd.Requests.withFragments;
 
 import dev.store.api.Limits;
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.RangeRequest.SortOrder;
@@ -132,7 +132,7 @@ record KnownDifferences(KeyComparison servers) {
                 return WatchCall.isFragment(call.next());
             }
         });
-        if (Effort.isLong()) {
+        if (FuzzSettings.isLong()) {
             servers.differs("etcd-watch-progress-interval", server -> {
                 try (WatchCall call = new WatchCall(server)) {
                     call.create(watch("a").setProgressNotify(true));

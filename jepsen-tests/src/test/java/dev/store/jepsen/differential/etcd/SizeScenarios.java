@@ -11,7 +11,7 @@ import static dev.store.jepsen.differential.etcd.Requests.txn;
 
 import com.google.protobuf.Message;
 import dev.store.api.Limits;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -31,7 +31,7 @@ record SizeScenarios(KeyComparison servers) {
         largeValues();
         largeRanges();
         manyKeys();
-        if (Effort.isLong()) {
+        if (FuzzSettings.isLong()) {
             fill(100);
             servers.differs("etcd-range-size", digestOf(getAll()));
             fill(32);

@@ -9,7 +9,7 @@ import static dev.store.jepsen.differential.etcd.Requests.watchAll;
 import static dev.store.jepsen.differential.etcd.Requests.withId;
 
 import com.google.protobuf.Message;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -26,7 +26,7 @@ record WatchScenarios(KeyComparison servers) {
             server.kv().put(put("a", "1").build());
             return List.of(call.next());
         });
-        if (Effort.isLong()) {
+        if (FuzzSettings.isLong()) {
             same("a lease that expires", (server, call) -> {
                 call.create(watch("leased").addFilters(FilterType.NOPUT).setPrevKv(true));
                 server.leases().leaseGrant(grant(99, 10).build());

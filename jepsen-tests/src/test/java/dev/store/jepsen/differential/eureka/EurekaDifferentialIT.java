@@ -15,7 +15,7 @@ import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Ports;
 import dev.store.jepsen.differential.Comparison;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import dev.store.jepsen.differential.PeerProcess;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -189,11 +189,11 @@ class EurekaDifferentialIT {
 
     @Test
     void randomRequestsGiveTheSameResponsesAndTheSameCopyInAClient() {
-        RandomRequests requests = new RandomRequests(Effort.seed());
+        RandomRequests requests = new RandomRequests(FuzzSettings.seed());
         CachingClient ofReal = new CachingClient(real);
         CachingClient ofStore = new CachingClient(store);
         boolean equal = true;
-        for (int step = 0; equal && step < Effort.count(100, 3_000); step++) {
+        for (int step = 0; equal && step < FuzzSettings.count(100, 3_000); step++) {
             EurekaRequest request = requests.next();
             equal = same(request)
                     && comparison.same(

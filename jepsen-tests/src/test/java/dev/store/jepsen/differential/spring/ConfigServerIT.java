@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.store.jepsen.differential.Comparison;
-import dev.store.jepsen.differential.Effort;
+import dev.store.jepsen.differential.FuzzSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -110,9 +110,9 @@ class ConfigServerIT {
 
     @Test
     void randomFilesMeanTheSame() {
-        RandomRepositories generator = new RandomRepositories(Effort.seed());
+        RandomRepositories generator = new RandomRepositories(FuzzSettings.seed());
         List<Repository> repositories = new ArrayList<>();
-        for (int i = 0; i < Effort.count(4, 100); i++) {
+        for (int i = 0; i < FuzzSettings.count(4, 100); i++) {
             repositories.add(generator.next("random" + i));
         }
         pair.add(repositories);
@@ -123,7 +123,7 @@ class ConfigServerIT {
     void anApplicationGetsTheSamePropertiesInAllThreeWays() throws IOException {
         ApplicationStarts starts = new ApplicationStarts(pair);
         for (Repository scenario : SCENARIOS) {
-            if (Effort.isLong()) {
+            if (FuzzSettings.isLong()) {
                 scenario.requests().forEach(request -> starts.add(scenario.label(), request));
             } else if (SHORT_FORM_APPLICATIONS.contains(scenario.label())) {
                 starts.add(scenario.label(), scenario.requests().get(0));
@@ -197,7 +197,7 @@ class ConfigServerIT {
         for (String request : repository.requests()) {
             String file = repository.label() + "/" + request.replace('/', '-');
             boolean allForms =
-                    Effort.isLong() || request.equals(repository.requests().get(0));
+                    FuzzSettings.isLong() || request.equals(repository.requests().get(0));
             boolean equal = same("GET", request + "/" + repository.label(), V2) && (!allForms || sameFiles(file));
             if (!equal && repository.label().startsWith("random")) {
                 System.out.println(repository.label() + " has the files " + repository.files());

@@ -1,10 +1,10 @@
 package dev.store.jepsen.differential;
 
 /** The seed and length of random request sequences. {@code integrations/differential} runs the long form. */
-public final class Effort {
+public final class FuzzSettings {
     private static final long DEFAULT_SEED = 20_261_227L;
 
-    private Effort() {}
+    private FuzzSettings() {}
 
     public static long seed() {
         return Long.getLong("store.seed", DEFAULT_SEED);
