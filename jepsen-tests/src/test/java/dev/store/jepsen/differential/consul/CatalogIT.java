@@ -284,7 +284,7 @@ class CatalogIT {
     }
 
     @Test
-    void whatStoreCannotDoIsRefusedByName() {
+    void unsupportedFieldsAreRejectedByName() {
         String check = "{'Name':'w','Check':{'Interval':'1h',";
         both.refused("check-target", REGISTER, check + "'TCP':'127.0.0.2:1'},'Address':'127.0.0.3'}", "TCP");
         both.refused("connect-and-scripts", REGISTER, "{'Name':'c','Kind':'mesh-gateway','Port':1}", "Kind");

@@ -168,7 +168,7 @@ class KeysAndSessionsIT {
     }
 
     @Test
-    void sessionsEndWithTheirNodeAndItsChecks() {
+    void sessionsAreInvalidatedWithTheirNodeAndItsChecks() {
         String node = "{'Node':'~n','Address':'127.0.0.9','Check':{'CheckID':'alive','Status':'STATUS'}}";
         both.put("catalog/register", node.replace("STATUS", "passing"));
         String withCheck = both.session("{'Node':'~n','NodeChecks':['alive']}");
@@ -243,7 +243,7 @@ class KeysAndSessionsIT {
     }
 
     @Test
-    void sessionsEndWithTheirChecks() {
+    void sessionsAreInvalidatedWithTheirChecks() {
         List<String> endings = List.of(
                 "agent/check/fail/service:~w", "agent/check/deregister/service:~w", "agent/service/deregister/~w");
         List<String> fields = List.of(
@@ -269,7 +269,7 @@ class KeysAndSessionsIT {
     }
 
     @Test
-    void theEndOfASessionChangesItsKeysAndStartsTheLockDelay() {
+    void invalidatingASessionChangesItsKeysAndStartsTheLockDelay() {
         String next = both.session("");
         String holder = both.session("{'LockDelay':'60s'}");
         for (String key : List.of("~cas", "~deleted", "~tree/a", "~early", "~earlyTree/a")) {
@@ -414,7 +414,7 @@ class KeysAndSessionsIT {
 
     @Test
     @Tag("long")
-    void aSessionEndsWhenItsTtlCheckExpires() {
+    void aSessionIsInvalidatedWhenItsTtlCheckExpires() {
         both.same("the life cycle of a session whose check has a TTL of 10 s", side -> {
             long registered = System.nanoTime();
             side.send("PUT", "agent/service/register", "{'Name':'~w','Check':{'TTL':'10s','Status':'passing'}}");
