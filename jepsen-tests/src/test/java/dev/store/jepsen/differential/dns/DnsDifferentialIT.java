@@ -153,8 +153,8 @@ class DnsDifferentialIT {
 
         comparison.same(
                 "the number of SRV records",
-                answers(real.ask("twice.service.consul", Type.SRV, Transport.UDP)),
-                answers(store.ask("twice.service.consul", Type.SRV, Transport.UDP)));
+                responses(real.ask("twice.service.consul", Type.SRV, Transport.UDP)),
+                responses(store.ask("twice.service.consul", Type.SRV, Transport.UDP)));
     }
 
     @Test
@@ -195,11 +195,11 @@ class DnsDifferentialIT {
         comparison.differs(
                 "dns-udp-answers",
                 "records without EDNS",
-                answers(real.ask("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)),
-                answers(store.ask("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)));
+                responses(real.ask("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)),
+                responses(store.ask("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)));
     }
 
-    private static int answers(Message response) {
+    private static int responses(Message response) {
         return response.getSection(Section.ANSWER).size();
     }
 
@@ -256,7 +256,7 @@ class DnsDifferentialIT {
         Await.until(
                 Await.TIMEOUT,
                 "the lookup",
-                () -> answers(store.ask("outside.service.consul", Type.A, Transport.UDP)) > 1);
+                () -> responses(store.ask("outside.service.consul", Type.A, Transport.UDP)) > 1);
         differs("dns-outside-names", "outside.service.consul", Type.A);
     }
 
