@@ -42,7 +42,7 @@ class EtcdAuthIT {
     private static final String KEY = "{'key':'%s'}";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static RealEtcd etcd;
     private static Cluster cluster;
@@ -53,7 +53,7 @@ class EtcdAuthIT {
 
     @BeforeAll
     static void start() {
-        etcd = RealEtcd.start(folder, "--bcrypt-cost=4", "--auth-token-ttl=3600");
+        etcd = RealEtcd.start(directory, "--bcrypt-cost=4", "--auth-token-ttl=3600");
         cluster = Cluster.start(1, Map.of());
         store = new EtcdConnection(cluster.nodes().get(0).clientEndpoint());
         both = new AuthPair(etcd.connection(), store);
@@ -202,7 +202,7 @@ class EtcdAuthIT {
     }
 
     @Test
-    void leasesAreShownToThoseWhoMayReadTheirKeys() {
+    void leasesAreVisibleToUsersWhoMayReadTheirKeys() {
         addUser("lessee");
         same("lessee", "lease/grant", "{'ID':7,'TTL':600}");
         same("lessee", "kv/put", "{'key':'%s','lease':7}".formatted(base64("lessee")));

@@ -36,7 +36,7 @@ final class KeyComparison implements AutoCloseable {
     /** Requires equal responses or errors for a request of the KV or lease service. */
     boolean same(Message.Builder builder) {
         Message request = builder.build();
-        return same(describe(request), server -> Outcome.of(() -> KeyCalls.send(server, request)));
+        return same(describe(request), server -> CallResult.of(() -> KeyCalls.send(server, request)));
     }
 
     boolean same(String step, Function<EtcdConnection, Object> call) {
@@ -46,7 +46,7 @@ final class KeyComparison implements AutoCloseable {
     /** Requires the listed difference, and then brings both servers to the same state again. */
     void differs(String id, Message.Builder builder) {
         Message request = builder.build();
-        differs(id, server -> Outcome.of(() -> KeyCalls.send(server, request)));
+        differs(id, server -> CallResult.of(() -> KeyCalls.send(server, request)));
     }
 
     void differs(String id, Function<EtcdConnection, Object> call) {
@@ -86,7 +86,7 @@ final class KeyComparison implements AutoCloseable {
         return request.getDescriptorForType().getName() + " "
                 + (request.getSerializedSize() > 10_000
                         ? request.getSerializedSize() + " bytes"
-                        : Outcome.text(request));
+                        : CallResult.text(request));
     }
 
     @Override

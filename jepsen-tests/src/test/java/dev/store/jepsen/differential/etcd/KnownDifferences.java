@@ -40,7 +40,7 @@ record KnownDifferences(KeyComparison servers) {
     private void locks() {
         servers.differs(
                 "etcd-lock-error-code",
-                server -> Outcome.of(() -> LockGrpc.newBlockingStub(server.channel())
+                server -> CallResult.of(() -> LockGrpc.newBlockingStub(server.channel())
                         .withDeadlineAfter(EtcdConnection.TIMEOUT)
                         .lock(lock(4711))));
 
@@ -93,7 +93,7 @@ record KnownDifferences(KeyComparison servers) {
         servers.prepare(fill);
         servers.differs(
                 "etcd-range-stream-sort-target",
-                server -> Outcome.of(() -> KeyCalls.rangeStream(
+                server -> CallResult.of(() -> KeyCalls.rangeStream(
                         server, getAll().setSortTarget(SortTarget.VALUE).build())));
     }
 

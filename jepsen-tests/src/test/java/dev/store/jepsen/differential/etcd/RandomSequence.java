@@ -29,11 +29,11 @@ import java.util.function.Function;
 /** A seeded sequence of KV, lease, watch, lock and election requests. One watch of all keys runs throughout. */
 final class RandomSequence {
     private final KeyComparison servers;
-    private final RandomRequests requests;
+    private final RandomEtcdRequests requests;
 
     RandomSequence(KeyComparison servers, long seed) {
         this.servers = servers;
-        this.requests = new RandomRequests(new Random(seed));
+        this.requests = new RandomEtcdRequests(new Random(seed));
     }
 
     /** Stops early if the revisions diverge, because every later result would differ too. */
@@ -91,7 +91,7 @@ final class RandomSequence {
     private void read(Message request, Function<EtcdConnection, Message> call) {
         String step = KeyComparison.describe(request);
         servers.same(step, server -> {
-            String outcome = Outcome.of(() -> call.apply(server));
+            String outcome = CallResult.of(() -> call.apply(server));
             return step.contains("keys_only") ? outcome.replaceAll(" lease: \\d+", "") : outcome;
         });
     }
@@ -140,7 +140,7 @@ final class RandomSequence {
                                 .setKey(create.getKey())
                                 .build());
                 boolean seesDeletion = !create.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
-                List<String> seen = new ArrayList<>(List.of(Outcome.text(created)));
+                List<String> seen = new ArrayList<>(List.of(CallResult.text(created)));
                 if (!created.getCanceled()) {
                     seen.addAll(call.eventsThrough(seesDeletion ? put + 1 : put));
                 }
@@ -194,7 +194,7 @@ final class RandomSequence {
 
     /** Compares errors without their status code, which is a listed difference for locks and elections. */
     private void sameText(Message request, Function<EtcdConnection, Message> call) {
-        servers.same(KeyComparison.describe(request), server -> Outcome.of(() -> call.apply(server))
+        servers.same(KeyComparison.describe(request), server -> CallResult.of(() -> call.apply(server))
                 .replaceFirst("^[A-Z_]+: etcdserver: ", "etcdserver: "));
     }
 }

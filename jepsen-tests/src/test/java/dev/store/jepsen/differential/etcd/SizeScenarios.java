@@ -113,7 +113,7 @@ record SizeScenarios(KeyComparison servers) {
 
     private static String digest(Supplier<Message> call) {
         try {
-            Message response = Outcome.normalized(call.get());
+            Message response = CallResult.normalized(call.get());
             return response.getSerializedSize() + " bytes with hash " + response.hashCode();
         } catch (StatusRuntimeException e) {
             return String.valueOf(e.getMessage());

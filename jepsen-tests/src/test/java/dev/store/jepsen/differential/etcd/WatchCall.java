@@ -95,11 +95,11 @@ final class WatchCall implements AutoCloseable {
         while (reached < revision) {
             WatchResponse response = next();
             if (response.getCanceled()) {
-                seen.add(Outcome.text(response));
+                seen.add(CallResult.text(response));
                 break;
             }
             for (Event event : response.getEventsList()) {
-                seen.add(response.getWatchId() + ": " + Outcome.text(event));
+                seen.add(response.getWatchId() + ": " + CallResult.text(event));
                 reached = isFragment(response) ? reached : event.getKv().getModRevision();
             }
         }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The comparable form of a gRPC call's result. Revisions are kept, because both servers begin at revision 1. */
-final class Outcome {
-    private Outcome() {}
+final class CallResult {
+    private CallResult() {}
 
     /** The response as text, or the status code and message of the error. */
     static String of(Supplier<? extends Message> call) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Generates requests over few keys, leases and values, so that they interact. It avoids the listed differences. */
-final class RandomRequests {
+final class RandomEtcdRequests {
     // Go's sort, which etcd uses, is stable only for up to twelve elements.
     private static final List<String> KEYS =
             List.of("a", "aa", "ab", "b", "c/1", "c/2", "c/3", "d", "e", "\u00fe", "z");
@@ -28,7 +28,7 @@ final class RandomRequests {
     private final Random random;
     private long revision;
 
-    RandomRequests(Random random) {
+    RandomEtcdRequests(Random random) {
         this.random = random;
     }
 
