@@ -189,7 +189,7 @@ class EurekaDifferentialIT {
 
     @Test
     void randomRequestsGiveTheSameResponsesAndTheSameCopyInAClient() {
-        RandomRequests requests = new RandomRequests(FuzzSettings.seed());
+        RandomEurekaRequests requests = new RandomEurekaRequests(FuzzSettings.seed());
         CachingClient ofReal = new CachingClient(real);
         CachingClient ofStore = new CachingClient(store);
         boolean equal = true;

@@ -8,7 +8,7 @@ import java.util.Random;
  * Generates random requests on a few applications and ids, so that they often affect earlier state. It avoids the
  * listed differences.
  */
-final class RandomRequests {
+final class RandomEurekaRequests {
     private static final List<String> APPLICATIONS = List.of("RANDOM-A", "RANDOM-B");
 
     private static final List<String> STATUSES = List.of("UP", "UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN");
@@ -18,7 +18,7 @@ final class RandomRequests {
 
     private final Random random;
 
-    RandomRequests(long seed) {
+    RandomEurekaRequests(long seed) {
         random = new Random(seed);
     }
 
