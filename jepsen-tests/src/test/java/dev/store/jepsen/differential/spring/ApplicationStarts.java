@@ -30,7 +30,7 @@ final class ApplicationStarts {
 
     ApplicationStarts(SpringPair pair) {
         this.pair = pair;
-        this.directory = pair.folder().resolve("application");
+        this.directory = pair.directory().resolve("application");
         this.imports = List.of("configserver:" + pair.realUrl(), "configserver:" + pair.storeUrl(), "store:");
     }
 

@@ -49,11 +49,11 @@ final class SpringPair implements AutoCloseable {
                         "--spring.web.error.include-message=always",
                         "--logging.level.org.springframework.cloud=error",
                         "--logging.level.org.apache.catalina=off"));
-        server = PeerProcess.start(command, Map.of(), folder().resolve("config-server.log"))
+        server = PeerProcess.start(command, Map.of(), directory().resolve("config-server.log"))
                 .awaitReady(() -> ConfigResponse.isServed(realUrl() + "/application/default"));
     }
 
-    Path folder() {
+    Path directory() {
         return cluster.directory();
     }
 
