@@ -13,7 +13,7 @@ final class ConfigurationExamples {
     private ConfigurationExamples() {}
 
     /** Runs the example. */
-    static void run(String endpoints, Path folder) throws InterruptedException {
+    static void run(String endpoints, Path directory) throws InterruptedException {
         try (StoreClient store = StoreClient.connect(endpoints)) {
             store.config()
                     .publish(Draft.of("shop/limits.yaml", "max: 250").as(ConfigFormat.YAML))
@@ -22,7 +22,7 @@ final class ConfigurationExamples {
                     .follow()
                     .entry("shop/limits.yaml")
                     .as(Identity.of("payments-1").label("zone", "b"))
-                    .cachedIn(folder)
+                    .cachedIn(directory)
                     .open(Duration.ofSeconds(10))) {
                 config.onKey("shop/limits.yaml", "max", (before, now) -> System.out.println(before + " -> " + now));
                 long max = config.values("shop/limits.yaml").integer("max", 100);

@@ -37,14 +37,14 @@ class GuaranteesDocTest {
     }
 
     private static Optional<Path> source(String fileName) throws IOException {
-        List<Path> folders = new ArrayList<>();
+        List<Path> directories = new ArrayList<>();
         try (Stream<Path> modules = Files.list(MarkdownTable.root())) {
             modules.map(module -> module.resolve("src/test/java"))
                     .filter(Files::isDirectory)
-                    .forEach(folders::add);
+                    .forEach(directories::add);
         }
-        for (Path folder : folders) {
-            try (Stream<Path> files = Files.walk(folder)) {
+        for (Path directory : directories) {
+            try (Stream<Path> files = Files.walk(directory)) {
                 Optional<Path> found = files.filter(
                                 file -> file.getFileName().toString().equals(fileName))
                         .findFirst();

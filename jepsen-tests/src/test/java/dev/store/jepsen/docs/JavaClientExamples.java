@@ -100,13 +100,13 @@ final class JavaClientExamples {
     }
 
     private static boolean transfer(StoreClient store, Entry from, String left, Entry to, String now) {
-        TxnAnswer answer = store.kv()
+        TxnAnswer response = store.kv()
                 .txn(Op.txn()
                         .when(Condition.unchanged(from), Condition.unchanged(to))
                         .then(Op.put(from.key(), Bytes.of(left)), Op.put(to.key(), Bytes.of(now)))
                         .otherwise(Op.range(Keys.of(from.key())), Op.range(Keys.of(to.key()))))
                 .join();
-        return answer.succeeded();
+        return response.succeeded();
     }
 
     private static void freshness(StoreClient store, long revision) {

@@ -44,10 +44,10 @@ final class MarkdownTable {
     }
 
     static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(folder.resolve("store-api"))) {
-            folder = folder.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (!Files.isDirectory(directory.resolve("store-api"))) {
+            directory = directory.getParent();
         }
-        return folder;
+        return directory;
     }
 }

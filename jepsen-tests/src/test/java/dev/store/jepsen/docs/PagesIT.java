@@ -32,15 +32,15 @@ class PagesIT {
     static Path shared;
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private static StoreCommand store(Path folder) {
+    private static StoreCommand store(Path directory) {
         Distribution distribution = Distribution.find();
         Map<String, String> environment = new HashMap<>();
         environment.put("STORE_ENDPOINTS", ENDPOINTS);
         environment.put("STORE_LOCAL_DIR", shared.resolve("cluster").toString());
         environment.put("PATH", distribution.command().getParent() + File.pathSeparator + System.getenv("PATH"));
-        return new StoreCommand(distribution, folder, environment);
+        return new StoreCommand(distribution, directory, environment);
     }
 
     @BeforeAll
@@ -80,15 +80,15 @@ class PagesIT {
         assertThat(commands(page).stream().flatMap(snippet -> snippet.needs().stream()))
                 .as("programs that the page needs on the PATH")
                 .allMatch(PagesIT::isThere);
-        new PageScript(commands(page)).run(store(folder));
+        new PageScript(commands(page)).run(store(directory));
     }
 
     @Test
     void theExamplesInJavaRun() throws Exception {
         try (StoreClient client = StoreClient.connect(ENDPOINTS)) {
             JavaClientExamples.run(client, ENDPOINTS);
-            ServiceExamples.run(client, folder);
-            ConfigurationExamples.run(ENDPOINTS, folder);
+            ServiceExamples.run(client, directory);
+            ConfigurationExamples.run(ENDPOINTS, directory);
             LockExamples.run(client);
         }
     }
@@ -96,7 +96,7 @@ class PagesIT {
     @Test
     void theTourCanBeTakenAgain() {
         for (int time = 0; time < 2; time++) {
-            StoreCommand.Result tour = store(folder).run("demo", "--timeout", "60s");
+            StoreCommand.Result tour = store(directory).run("demo", "--timeout", "60s");
 
             assertThat(tour.exitCode()).as(tour.output()).isZero();
             assertThat(tour.output())

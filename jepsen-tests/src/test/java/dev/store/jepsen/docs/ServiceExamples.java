@@ -25,13 +25,13 @@ final class ServiceExamples {
     private ServiceExamples() {}
 
     /** Runs all examples. */
-    static void run(StoreClient store, Path folder) throws Exception {
-        registerAndCall(store, folder, InsecureChannelCredentials.create());
+    static void run(StoreClient store, Path directory) throws Exception {
+        registerAndCall(store, directory, InsecureChannelCredentials.create());
         policy(store);
         steered(store);
     }
 
-    private static void registerAndCall(StoreClient store, Path folder, ChannelCredentials creds) throws Exception {
+    private static void registerAndCall(StoreClient store, Path directory, ChannelCredentials creds) throws Exception {
         RegisteredInstance me = store.services()
                 .register(Registration.of("payments", "host-1", "7")
                         .address("10.0.0.7")
@@ -39,7 +39,7 @@ final class ServiceExamples {
                 .join(); // kept alive until me.close()
 
         try (ServiceBalancer payments = store.services()
-                .lastKnown(folder) // starts from this cache if the cluster is down
+                .lastKnown(directory) // starts from this cache if the cluster is down
                 .balancer("payments", BalancerOptions.of(Balancing.PEAK_EWMA).inZone("eu-1a", "eu-1"))) {
             payments.call(
                     instance -> pay(instance.address(), instance.port())); // repeated exceptions eject an instance
@@ -68,13 +68,13 @@ final class ServiceExamples {
                         .join();
                 ServiceBalancer payments = store.services().balancer("payments", BalancerOptions.DEFAULT)) {
             DescribedCall order = DescribedCall.of("POST", "/orders/7").header("x-customer", "beta");
-            Answer answer = payments.call(order, attempt -> {
+            Answer response = payments.call(order, attempt -> {
                 Answer given = send(attempt.instance(), attempt.timeout()); // a retry may pick another instance
                 attempt.answered(given.status());
                 return given;
             });
-            if (answer.status() != 200 || !me.deregister().join()) {
-                throw new IllegalStateException(String.valueOf(answer));
+            if (response.status() != 200 || !me.deregister().join()) {
+                throw new IllegalStateException(String.valueOf(response));
             }
         }
     }

@@ -38,8 +38,8 @@ class SnippetsDocTest {
     @Test
     void everyJavaBlockIsAPartOfTheExamplesThatAreRun() throws IOException {
         StringBuilder sources = new StringBuilder();
-        Path folder = MarkdownTable.root().resolve("jepsen-tests/src/test/java/dev/store/jepsen/docs");
-        try (Stream<Path> files = Files.list(folder)) {
+        Path directory = MarkdownTable.root().resolve("jepsen-tests/src/test/java/dev/store/jepsen/docs");
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.filter(file -> file.toString().endsWith("Examples.java"))
                     .toList()) {
                 sources.append(Snippet.squeezed(Files.readString(file)));
