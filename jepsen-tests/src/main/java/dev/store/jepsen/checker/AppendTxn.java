@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.Keyword;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,12 +15,12 @@ import java.util.Map;
  * @param appends the elements that it appends to each key, in order
  * @param reads the list that it read from each key, without its own appends; empty unless it succeeded
  */
-record AppendTxn(Call call, Map<String, List<Long>> appends, Map<String, List<Long>> reads) {
-    static AppendTxn of(Call call) {
-        boolean succeeded = call.answer() != null && call.outcome() == dev.store.jepsen.history.OpType.OK;
+record AppendTxn(Operation call, Map<String, List<Long>> appends, Map<String, List<Long>> reads) {
+    static AppendTxn of(Operation call) {
+        boolean succeeded = call.result() != null && call.outcome() == dev.store.jepsen.history.OpType.OK;
         Map<String, List<Long>> appends = new LinkedHashMap<>();
         Map<String, List<Long>> reads = new LinkedHashMap<>();
-        for (Object item : HistoryValues.list(succeeded ? call.answer() : call.argument())) {
+        for (Object item : HistoryValues.list(succeeded ? call.result() : call.argument())) {
             List<?> parts = HistoryValues.list(item);
             String key = String.valueOf(parts.get(1));
             if (parts.get(0).equals(new Keyword("append"))) {
@@ -33,7 +33,7 @@ record AppendTxn(Call call, Map<String, List<Long>> appends, Map<String, List<Lo
     }
 
     /** Strips the transaction's own appends from a read. A read that follows those appends must end with them. */
-    private static List<Long> withoutOwn(Object read, List<Long> own, Call call) {
+    private static List<Long> withoutOwn(Object read, List<Long> own, Operation call) {
         List<Long> elements = new ArrayList<>();
         HistoryValues.list(read).forEach(element -> elements.add(HistoryValues.number(element)));
         int before = elements.size() - own.size();

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,10 +45,10 @@ public final class AuthorizationChecker {
             @Nullable Boolean allowed) {}
 
     /** Checks the writes in a history. */
-    public Verdict check(List<Call> calls) {
+    public Verdict check(List<Operation> calls) {
         List<Span> spans = spans(calls);
         List<String> problems = new ArrayList<>();
-        for (Call call : calls) {
+        for (Operation call : calls) {
             if (!call.f().equals(write)) {
                 continue;
             }
@@ -61,20 +61,20 @@ public final class AuthorizationChecker {
         return Verdict.of("rights", problems);
     }
 
-    private static boolean isRefused(Call call) {
+    private static boolean isRefused(Operation call) {
         return call.outcome() == OpType.FAIL
-                && String.valueOf(call.facts().get("error")).startsWith("PERMISSION_DENIED");
+                && String.valueOf(call.fields().get("error")).startsWith("PERMISSION_DENIED");
     }
 
-    private List<Span> spans(List<Call> calls) {
-        List<Call> changes = calls.stream()
+    private List<Span> spans(List<Operation> calls) {
+        List<Operation> changes = calls.stream()
                 .filter(call -> call.f().equals(change))
                 .sorted(Comparator.comparingLong(call -> call.begin().index()))
                 .toList();
         List<Span> spans = new ArrayList<>();
         spans.add(new Span(0, 0, 0, true));
         boolean lost = false;
-        for (Call call : changes) {
+        for (Operation call : changes) {
             long begin = call.begin().index();
             if (call.outcome() == OpType.OK) {
                 // A change with an unknown outcome may still take effect until a later change has.
@@ -101,7 +101,7 @@ public final class AuthorizationChecker {
     }
 
     /** Whether the permission may have been missing at any time during an operation. */
-    private static boolean mayBeMissing(List<Span> spans, Call call) {
+    private static boolean mayBeMissing(List<Span> spans, Operation call) {
         for (int i = 0; i < spans.size(); i++) {
             long until = i + 1 < spans.size() ? spans.get(i + 1).known : Long.MAX_VALUE;
             Span span = spans.get(i);

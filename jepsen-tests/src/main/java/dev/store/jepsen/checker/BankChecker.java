@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,11 +24,11 @@ public final class BankChecker {
     }
 
     /** Checks the operations of one bank. */
-    public Verdict check(List<Call> calls) {
+    public Verdict check(List<Operation> calls) {
         List<String> problems = new ArrayList<>();
-        Map<Long, Call> byRevision = new HashMap<>();
+        Map<Long, Operation> byRevision = new HashMap<>();
         long compacting = 0;
-        for (Call call : calls) {
+        for (Operation call : calls) {
             if (call.f().equals("compact") && call.argument() instanceof Long revision) {
                 compacting = Math.max(compacting, revision);
             }
@@ -37,7 +37,7 @@ public final class BankChecker {
             }
             if (call.outcome() == OpType.OK) {
                 balances(call, byRevision, problems);
-            } else if (String.valueOf(call.facts().get("error")).startsWith("COMPACTED")
+            } else if (String.valueOf(call.fields().get("error")).startsWith("COMPACTED")
                     && call.argument() instanceof Long asked
                     && asked >= compacting
                     && noneCompacts(calls, call, asked)) {
@@ -47,9 +47,9 @@ public final class BankChecker {
         return Verdict.of("bank", problems);
     }
 
-    private void balances(Call read, Map<Long, Call> byRevision, List<String> problems) {
+    private void balances(Operation read, Map<Long, Operation> byRevision, List<String> problems) {
         long sum = 0;
-        for (Object balance : HistoryValues.list(read.answer())) {
+        for (Object balance : HistoryValues.list(read.result())) {
             sum += HistoryValues.number(balance);
             if (HistoryValues.number(balance) < 0) {
                 problems.add("a negative balance: " + read);
@@ -58,13 +58,13 @@ public final class BankChecker {
         if (sum != total) {
             problems.add("the balances sum to " + sum + " (expected: " + total + "): " + read);
         }
-        Call other = byRevision.putIfAbsent(read.number("at"), read);
-        if (other != null && !String.valueOf(other.answer()).equals(String.valueOf(read.answer()))) {
+        Operation other = byRevision.putIfAbsent(read.number("at"), read);
+        if (other != null && !String.valueOf(other.result()).equals(String.valueOf(read.result()))) {
             problems.add("two reads of the same revision differ: " + other + " and " + read);
         }
     }
 
-    private static boolean noneCompacts(List<Call> calls, Call read, long asked) {
+    private static boolean noneCompacts(List<Operation> calls, Operation read, long asked) {
         return calls.stream()
                 .noneMatch(call -> call.f().equals("compact")
                         && call.begin().index() < read.endIndex()

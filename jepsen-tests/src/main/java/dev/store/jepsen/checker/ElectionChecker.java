@@ -1,6 +1,6 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,15 +14,15 @@ import java.util.Map;
  */
 public final class ElectionChecker {
     /** Checks all observations in a history. */
-    public Verdict check(List<Call> calls) {
+    public Verdict check(List<Operation> calls) {
         List<String> problems = new ArrayList<>();
         Map<String, String> owners = new HashMap<>();
-        for (Call call : calls) {
+        for (Operation call : calls) {
             if (!call.f().equals("observation")) {
                 continue;
             }
             long last = 0;
-            for (Object item : HistoryValues.list(call.answer())) {
+            for (Object item : HistoryValues.list(call.result())) {
                 List<?> parts = HistoryValues.list(item);
                 long token = HistoryValues.number(parts.get(0));
                 String owner = String.valueOf(parts.get(1));

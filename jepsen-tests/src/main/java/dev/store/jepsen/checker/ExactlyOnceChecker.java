@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,9 +18,9 @@ import java.util.Set;
  */
 public final class ExactlyOnceChecker {
     /** Checks the attempts against the timeline. */
-    public Verdict check(List<Call> attempts, Timeline timeline) {
-        Map<String, List<Call>> operations = new LinkedHashMap<>();
-        for (Call attempt : attempts) {
+    public Verdict check(List<Operation> attempts, Timeline timeline) {
+        Map<String, List<Operation>> operations = new LinkedHashMap<>();
+        for (Operation attempt : attempts) {
             operations
                     .computeIfAbsent(attempt.key() + "=" + attempt.argument(), name -> new ArrayList<>())
                     .add(attempt);
@@ -37,10 +37,10 @@ public final class ExactlyOnceChecker {
         return Verdict.of("exactly-once", problems);
     }
 
-    private static void checkOperation(String name, List<Call> sent, List<Long> effects, List<String> problems) {
+    private static void checkOperation(String name, List<Operation> sent, List<Long> effects, List<String> problems) {
         Set<Long> responses = new LinkedHashSet<>();
         boolean allRefused = true;
-        for (Call attempt : sent) {
+        for (Operation attempt : sent) {
             allRefused &= attempt.outcome() == OpType.FAIL;
             if (attempt.outcome() == OpType.OK) {
                 responses.add(attempt.number("revision"));

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.Map;
  */
 public final class FencingChecker {
     /** Checks the guarded writes against the timeline of the counters. */
-    public Verdict check(List<Call> calls, Timeline timeline) {
+    public Verdict check(List<Operation> calls, Timeline timeline) {
         List<String> problems = new ArrayList<>();
         checkStoredCounters(calls, timeline, problems);
         checkExternalResource(calls, problems);
@@ -29,8 +29,8 @@ public final class FencingChecker {
         return Verdict.of("fencing", problems);
     }
 
-    private static void checkStoredCounters(List<Call> calls, Timeline timeline, List<String> problems) {
-        Map<String, Call> writers = new HashMap<>();
+    private static void checkStoredCounters(List<Operation> calls, Timeline timeline, List<String> problems) {
+        Map<String, Operation> writers = new HashMap<>();
         calls.stream().filter(call -> call.f().equals("guarded")).forEach(call -> writers.put(written(call), call));
         Map<String, Change> last = new HashMap<>();
         Map<String, Change> found = new HashMap<>();
@@ -41,7 +41,7 @@ public final class FencingChecker {
             }
             String name = change.key() + "=" + value;
             found.put(name, change);
-            Call writer = writers.get(name);
+            Operation writer = writers.get(name);
             if (writer == null) {
                 problems.add("a change that no client requested: " + change);
             } else if (writer.outcome() == OpType.FAIL) {
@@ -64,13 +64,13 @@ public final class FencingChecker {
         });
     }
 
-    private static void checkExternalResource(List<Call> calls, List<String> problems) {
-        Map<String, Call> last = new HashMap<>();
+    private static void checkExternalResource(List<Operation> calls, List<String> problems) {
+        Map<String, Operation> last = new HashMap<>();
         calls.stream()
                 .filter(call -> call.f().equals("resource") && call.outcome() == OpType.OK)
-                .sorted(java.util.Comparator.comparingLong(Call::endIndex))
+                .sorted(java.util.Comparator.comparingLong(Operation::endIndex))
                 .forEach(call -> {
-                    Call before = last.put(call.key(), call);
+                    Operation before = last.put(call.key(), call);
                     if (before != null && argument(call, 1) != argument(before, 1) + 1) {
                         problems.add("a lost update of the external resource: " + before + " and " + call);
                     }
@@ -78,15 +78,15 @@ public final class FencingChecker {
     }
 
     /** Checks that no lock was granted to a lease that had already expired or been revoked (etcd issue 11456). */
-    private static void deadLeases(List<Call> calls, Timeline timeline, List<String> problems) {
+    private static void deadLeases(List<Operation> calls, Timeline timeline, List<String> problems) {
         Map<String, Long> ended = new HashMap<>();
         for (Change change : timeline.changes()) {
             if (change.value() == null) {
                 ended.put(change.key(), change.revision());
             }
         }
-        for (Call call : calls) {
-            Object mark = call.facts().getOrDefault("mark", call.begin().extra().get("mark"));
+        for (Operation call : calls) {
+            Object mark = call.fields().getOrDefault("mark", call.begin().extra().get("mark"));
             if (call.f().equals("lock") && call.outcome() == OpType.OK && mark != null) {
                 Long end = ended.get(mark.toString());
                 if (end != null && end <= call.number("revision")) {
@@ -97,11 +97,11 @@ public final class FencingChecker {
         }
     }
 
-    private static String written(Call call) {
+    private static String written(Operation call) {
         return call.key() + "=" + argument(call, 0) + ":" + argument(call, 1);
     }
 
-    private static long argument(Call call, int place) {
+    private static long argument(Operation call, int place) {
         return HistoryValues.number(HistoryValues.list(call.argument()).get(place));
     }
 

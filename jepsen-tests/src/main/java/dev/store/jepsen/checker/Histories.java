@@ -1,8 +1,8 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +21,11 @@ public final class Histories {
 
     /** The timeline that the history's {@code timeline} operation contains. */
     public static Timeline timeline(History history) {
-        List<Call> found = history.calls("timeline");
+        List<Operation> found = history.calls("timeline");
         if (found.isEmpty()) {
             throw new IllegalArgumentException("no timeline in the history (expected: one, written at its end)");
         }
-        return new Timeline(HistoryValues.readChanges(found.get(0).answer()));
+        return new Timeline(HistoryValues.readChanges(found.get(0).result()));
     }
 
     /** Checks the linearizability and revision order of the operations on single keys. */
@@ -35,7 +35,7 @@ public final class Histories {
 
     /** Like {@link #registers(History, Duration)}, with a timeline from outside the history. */
     public static List<Verdict> registers(History history, Timeline timeline, Duration limit) {
-        List<Call> calls = history.calls(KEYED);
+        List<Operation> calls = history.calls(KEYED);
         return List.of(
                 new RevisionOrderChecker().check(calls, timeline),
                 new LinearizabilityChecker(limit).check(resolved(calls, timeline)));
@@ -48,12 +48,12 @@ public final class Histories {
     public static List<Verdict> watchers(History history) {
         Timeline timeline = timeline(history);
         List<Verdict> verdicts = new ArrayList<>();
-        for (Call call : history.calls("watched")) {
+        for (Operation call : history.calls("watched")) {
             String prefix = call.key();
             verdicts.add(new WatchGuaranteesChecker()
                     .check(
                             String.valueOf(call.argument()),
-                            HistoryValues.read(call.answer()),
+                            HistoryValues.read(call.result()),
                             change -> change.key().startsWith(prefix),
                             timeline,
                             call.number("until")));
@@ -65,7 +65,7 @@ public final class Histories {
      * Selects the operations for the linearizability check. It omits serializable reads, and also writes with an
      * unknown outcome whose values never appeared, which would only enlarge the search.
      */
-    private static List<Call> resolved(List<Call> calls, Timeline timeline) {
+    private static List<Operation> resolved(List<Operation> calls, Timeline timeline) {
         Set<String> appeared = timeline.changes().stream()
                 .map(change -> change.key() + "=" + change.value())
                 .collect(Collectors.toSet());
@@ -77,7 +77,7 @@ public final class Histories {
                 .toList();
     }
 
-    private static Object written(Call call) {
+    private static Object written(Operation call) {
         return call.argument() instanceof List<?> pair ? String.valueOf(pair.get(1)) : String.valueOf(call.argument());
     }
 }

@@ -1,6 +1,6 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,24 +15,24 @@ import java.util.function.Predicate;
  */
 final class HistoryShrinker<S> {
     private final SequentialModel<S> model;
-    private final Predicate<List<Call>> broken;
+    private final Predicate<List<Operation>> broken;
 
     /**
      * Creates a shrinker.
      *
      * @param broken whether operations are certainly not linearizable; false if that is unknown
      */
-    HistoryShrinker(SequentialModel<S> model, Predicate<List<Call>> broken) {
+    HistoryShrinker(SequentialModel<S> model, Predicate<List<Operation>> broken) {
         this.model = model;
         this.broken = broken;
     }
 
     /** Shrinks a list of operations that is not linearizable. */
-    List<Call> of(List<Call> calls) {
-        List<Call> part = shortestPrefix(calls);
+    List<Operation> of(List<Operation> calls) {
+        List<Operation> part = shortestPrefix(calls);
         // Each attempt costs a search, so remove large chunks for as long as that works.
         for (int many = part.size() / 2; many >= 1; many /= 2) {
-            List<Call> smaller = without(part, many);
+            List<Operation> smaller = without(part, many);
             while (smaller.size() < part.size()) {
                 part = smaller;
                 smaller = without(part, many);
@@ -42,12 +42,12 @@ final class HistoryShrinker<S> {
     }
 
     /** Makes one pass from the end of the list, trying to remove {@code many} operations at a time. */
-    private List<Call> without(List<Call> calls, int many) {
-        List<Call> part = calls;
+    private List<Operation> without(List<Operation> calls, int many) {
+        List<Operation> part = calls;
         for (int until = part.size(); until > 0; until -= many) {
-            List<Call> less = new ArrayList<>(part);
+            List<Operation> less = new ArrayList<>(part);
             for (int i = Math.min(until, less.size()) - 1; i >= Math.max(0, until - many); i--) {
-                Call candidate = less.remove(i);
+                Operation candidate = less.remove(i);
                 if (!model.isRemovable(candidate, less)) {
                     less.add(i, candidate);
                 }
@@ -60,9 +60,9 @@ final class HistoryShrinker<S> {
     }
 
     /** Uses binary search, since every extension of a non-linearizable prefix is non-linearizable too. */
-    private List<Call> shortestPrefix(List<Call> calls) {
+    private List<Operation> shortestPrefix(List<Operation> calls) {
         List<Long> ends = calls.stream()
-                .map(Call::endIndex)
+                .map(Operation::endIndex)
                 .filter(end -> end < Long.MAX_VALUE)
                 .sorted()
                 .toList();
@@ -76,16 +76,16 @@ final class HistoryShrinker<S> {
                 low = middle + 1;
             }
         }
-        List<Call> beginning = ends.isEmpty() ? calls : until(calls, ends.get(low));
+        List<Operation> beginning = ends.isEmpty() ? calls : until(calls, ends.get(low));
         return broken.test(beginning) ? beginning : calls;
     }
 
     /** The prefix of the history up to an index. Operations that were still in flight get an unknown outcome. */
-    private List<Call> until(List<Call> calls, long moment) {
-        List<Call> known = new ArrayList<>();
-        for (Call call : calls) {
+    private List<Operation> until(List<Operation> calls, long moment) {
+        List<Operation> known = new ArrayList<>();
+        for (Operation call : calls) {
             if (call.begin().index() <= moment) {
-                Call seen = call.endIndex() <= moment ? call : new Call(call.begin(), null);
+                Operation seen = call.endIndex() <= moment ? call : new Operation(call.begin(), null);
                 if (model.isRelevant(seen)) {
                     known.add(seen);
                 }

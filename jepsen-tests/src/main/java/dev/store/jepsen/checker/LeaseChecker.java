@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,9 +34,9 @@ public final class LeaseChecker {
     }
 
     /** Checks the lease operations in a history. */
-    public Verdict check(List<Call> calls) {
-        Map<String, List<Call>> leases = new LinkedHashMap<>();
-        for (Call call : calls) {
+    public Verdict check(List<Operation> calls) {
+        Map<String, List<Operation>> leases = new LinkedHashMap<>();
+        for (Operation call : calls) {
             if (call.f().startsWith("lease-")) {
                 leases.computeIfAbsent(call.key(), key -> new ArrayList<>()).add(call);
             }
@@ -51,11 +51,11 @@ public final class LeaseChecker {
         return Verdict.of("lease", problems);
     }
 
-    private void checkLease(String lease, List<Call> events, long[] successTimes, List<String> problems) {
+    private void checkLease(String lease, List<Operation> events, long[] successTimes, List<String> problems) {
         long notBefore = Long.MIN_VALUE;
         long lastSignOfLife = 0;
         long ttlNanos = 0;
-        for (Call call : events) {
+        for (Operation call : events) {
             if (renews(call)) {
                 long ttl = TimeUnit.MILLISECONDS.toNanos(acknowledged(call));
                 notBefore = Math.max(notBefore, call.begin().time() + ttl);
@@ -68,7 +68,7 @@ public final class LeaseChecker {
         if (notBefore == Long.MIN_VALUE) {
             return; // No client ever got an acknowledgement for this lease.
         }
-        Call gone = events.stream()
+        Operation gone = events.stream()
                 .filter(call -> call.f().equals("lease-gone") && call.outcome() == OpType.OK)
                 .findFirst()
                 .orElse(null);
@@ -84,7 +84,7 @@ public final class LeaseChecker {
         if (!revoked && seen < notBefore) {
             problems.add("lease " + lease + " expired " + ms(notBefore - seen) + " ms early: " + gone);
         }
-        for (Call call : events) {
+        for (Operation call : events) {
             if (renews(call) && call.begin().index() > gone.end().index()) {
                 problems.add("lease " + lease + " was renewed after it had expired: " + call);
             }
@@ -107,17 +107,17 @@ public final class LeaseChecker {
         return sum;
     }
 
-    private static boolean renews(Call call) {
+    private static boolean renews(Operation call) {
         return acknowledged(call) > 0;
     }
 
     /** The TTL in ms that a grant or keepalive acknowledged, or 0 if it acknowledged none. */
-    private static long acknowledged(Call call) {
+    private static long acknowledged(Operation call) {
         boolean renewal = call.f().equals("lease-grant") || call.f().equals("lease-keepalive");
-        return renewal && call.outcome() == OpType.OK && call.answer() instanceof Long ttl ? ttl : 0;
+        return renewal && call.outcome() == OpType.OK && call.result() instanceof Long ttl ? ttl : 0;
     }
 
-    private static long end(Call call) {
+    private static long end(Operation call) {
         return call.end() == null ? call.begin().time() : call.end().time();
     }
 

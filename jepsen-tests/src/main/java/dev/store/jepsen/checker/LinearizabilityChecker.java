@@ -1,6 +1,6 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -37,14 +37,14 @@ public final class LinearizabilityChecker {
     }
 
     /** Checks register operations, key by key. */
-    public Verdict check(List<Call> calls) {
+    public Verdict check(List<Operation> calls) {
         RegisterModel register = new RegisterModel();
-        Map<String, List<Call>> byKey = calls.stream()
+        Map<String, List<Operation>> byKey = calls.stream()
                 .filter(register::isRelevant)
-                .collect(Collectors.groupingBy(Call::key, TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(Operation::key, TreeMap::new, Collectors.toList()));
         List<String> problems = new ArrayList<>();
         Verdict.Status status = Verdict.Status.VALID;
-        for (Map.Entry<String, List<Call>> entry : byKey.entrySet()) {
+        for (Map.Entry<String, List<Operation>> entry : byKey.entrySet()) {
             Verdict verdict = check(register, entry.getValue());
             verdict.problems().forEach(problem -> problems.add("key " + entry.getKey() + ": " + problem));
             if (verdict.status() == Verdict.Status.INVALID || status == Verdict.Status.VALID) {
@@ -55,7 +55,7 @@ public final class LinearizabilityChecker {
     }
 
     /** Checks the operations on one object. */
-    public <S> Verdict check(SequentialModel<S> model, List<Call> calls) {
+    public <S> Verdict check(SequentialModel<S> model, List<Operation> calls) {
         Search<S> search = new Search<>(model, calls, System.nanoTime() + limit.toNanos());
         return switch (search.run()) {
             case VALID -> Verdict.of(NAME, List.of());
@@ -68,18 +68,18 @@ public final class LinearizabilityChecker {
      * Shrinks the counterexample and describes it. The message lists all its operations, so that the report can draw
      * them.
      */
-    private <S> String explain(SequentialModel<S> model, List<Call> calls) {
+    private <S> String explain(SequentialModel<S> model, List<Operation> calls) {
         long deadline = System.nanoTime() + Math.min(limit.toNanos(), SHRINK_TIMEOUT.toNanos());
-        List<Call> part = new HistoryShrinker<>(
+        List<Operation> part = new HistoryShrinker<>(
                         model, some -> new Search<>(model, some, deadline).run() == Verdict.Status.INVALID)
                 .of(calls);
         return "no linearization exists for these " + part.size() + " of " + calls.size() + " operations: "
-                + part.stream().map(Call::toString).collect(Collectors.joining("; "));
+                + part.stream().map(Operation::toString).collect(Collectors.joining("; "));
     }
 
     /** An invocation or completion in the search's doubly linked list, from which it can be removed and restored. */
     private static final class Event {
-        final Call call;
+        final Operation call;
         final int id;
         final @Nullable Event completion;
 
@@ -89,7 +89,7 @@ public final class LinearizabilityChecker {
         @Nullable
         Event after;
 
-        Event(Call call, int id, @Nullable Event completion) {
+        Event(Operation call, int id, @Nullable Event completion) {
             this.call = call;
             this.id = id;
             this.completion = completion;
@@ -140,7 +140,7 @@ public final class LinearizabilityChecker {
         private final List<Step<S>> done = new ArrayList<>();
         private final Set<Configuration> tried = new HashSet<>();
 
-        Search(SequentialModel<S> model, List<Call> calls, long deadlineNanos) {
+        Search(SequentialModel<S> model, List<Operation> calls, long deadlineNanos) {
             this.model = model;
             this.deadlineNanos = deadlineNanos;
             this.head = list(calls);
@@ -153,11 +153,11 @@ public final class LinearizabilityChecker {
          * Lists the events in real-time order. Operations with an unknown outcome have no completion, and stay open
          * forever.
          */
-        private static Event list(List<Call> calls) {
+        private static Event list(List<Operation> calls) {
             record Placed(long at, Event event) {}
             List<Placed> events = new ArrayList<>();
             for (int i = 0; i < calls.size(); i++) {
-                Call call = calls.get(i);
+                Operation call = calls.get(i);
                 Event completion = null;
                 if (call.endIndex() < Long.MAX_VALUE) {
                     completion = new Event(call, -1, null);
@@ -166,7 +166,7 @@ public final class LinearizabilityChecker {
                 events.add(new Placed(call.begin().index(), new Event(call, i, completion)));
             }
             events.sort(Comparator.comparingLong(Placed::at));
-            Event head = new Event(new Call(HEAD, null), -1, null);
+            Event head = new Event(new Operation(HEAD, null), -1, null);
             Event last = head;
             for (Placed placed : events) {
                 last.after = placed.event();

@@ -5,8 +5,8 @@ import static dev.store.jepsen.checker.DependencyGraph.Kind.RW;
 import static dev.store.jepsen.checker.DependencyGraph.Kind.WR;
 import static dev.store.jepsen.checker.DependencyGraph.Kind.WW;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -31,9 +31,9 @@ public final class ListAppendChecker {
     private static final String NAME = "list-append";
 
     /** Checks the transactions in a history. */
-    public Verdict check(List<Call> calls) {
+    public Verdict check(List<Operation> calls) {
         List<AppendTxn> txns = new ArrayList<>();
-        for (Call call : calls) {
+        for (Operation call : calls) {
             if (call.f().equals("txn")) {
                 txns.add(AppendTxn.of(call));
             }
@@ -214,7 +214,7 @@ public final class ListAppendChecker {
             record Point(long at, int txn, boolean begins) {}
             List<Point> points = new ArrayList<>();
             for (int i = 0; i < txns.size(); i++) {
-                Call call = txns.get(i).call();
+                Operation call = txns.get(i).call();
                 if (call.outcome() != OpType.FAIL) {
                     points.add(new Point(call.begin().index(), i, true));
                     if (call.endIndex() < Long.MAX_VALUE) {

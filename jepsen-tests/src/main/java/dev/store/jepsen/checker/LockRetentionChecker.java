@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,12 @@ public final class LockRetentionChecker {
     private LockRetentionChecker() {}
 
     /** Checks the lock operations in a history, which all use the same lock. */
-    public static Verdict check(List<Call> calls) {
+    public static Verdict check(List<Operation> calls) {
         Restores restores = Restores.of(calls);
         List<String> problems = new ArrayList<>();
-        List<Call> grants = acknowledged(calls, "lock");
-        for (Call look : acknowledged(calls, "verify")) {
-            if (Boolean.TRUE.equals(look.answer())) {
+        List<Operation> grants = acknowledged(calls, "lock");
+        for (Operation look : acknowledged(calls, "verify")) {
+            if (Boolean.TRUE.equals(look.result())) {
                 grants.stream()
                         .filter(grant -> grant.number("token") > HistoryValues.number(look.argument()))
                         .filter(grant -> grant.endIndex() < look.begin().index())
@@ -39,8 +39,8 @@ public final class LockRetentionChecker {
                         .ifPresent(grant -> problems.add("two clients hold a lock: " + look + " after " + grant));
             }
         }
-        List<Call> writes = acknowledged(calls, "add");
-        for (Call loss : acknowledged(calls, "lost-lock")) {
+        List<Operation> writes = acknowledged(calls, "add");
+        for (Operation loss : acknowledged(calls, "lost-lock")) {
             long notifiedAt = loss.begin().time();
             if (!restores.within(notifiedAt - LEASE, notifiedAt)
                     && !anyFailed(calls, notifiedAt - LEASE, notifiedAt)
@@ -51,7 +51,7 @@ public final class LockRetentionChecker {
         return Verdict.of("living-owners", problems);
     }
 
-    private static List<Call> acknowledged(List<Call> calls, String f) {
+    private static List<Operation> acknowledged(List<Operation> calls, String f) {
         return calls.stream()
                 .filter(call -> call.f().equals(f) && call.outcome() == OpType.OK)
                 .toList();
@@ -60,14 +60,14 @@ public final class LockRetentionChecker {
     /**
      * Whether any write failed in this interval. A client whose write timed out may have failed to renew its lease too.
      */
-    private static boolean anyFailed(List<Call> calls, long from, long until) {
+    private static boolean anyFailed(List<Operation> calls, long from, long until) {
         return calls.stream()
                 .filter(call -> call.f().equals("add") && call.outcome() != OpType.OK)
                 .anyMatch(write -> write.begin().time() < until
                         && (write.end() == null || write.end().time() > from));
     }
 
-    private static long longestOutage(List<Call> writes, long from, long until) {
+    private static long longestOutage(List<Operation> writes, long from, long until) {
         long[] times = writes.stream()
                 .filter(write -> write.end() != null)
                 .mapToLong(write -> write.end().time())

@@ -1,6 +1,6 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +19,11 @@ public final class MajoritySyncChecker {
     private MajoritySyncChecker() {}
 
     /** Checks a history. Returns empty if no operation has recorded syncs. */
-    public static Optional<Verdict> check(List<Call> calls) {
+    public static Optional<Verdict> check(List<Operation> calls) {
         boolean recorded = false;
         List<String> problems = new ArrayList<>();
-        for (Call call : calls) {
-            if (call.facts().get(SYNCED_ON) instanceof List<?> synced) {
+        for (Operation call : calls) {
+            if (call.fields().get(SYNCED_ON) instanceof List<?> synced) {
                 recorded = true;
                 if (2L * synced.size() <= call.number(VOTERS)) {
                     problems.add("acknowledged while synced on " + synced.size() + " of " + call.number(VOTERS)

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,12 +33,12 @@ public final class MutualExclusionChecker {
         this.permits = permits;
     }
 
-    private record Hold(long fromNanos, long untilNanos, Call lock) {}
+    private record Hold(long fromNanos, long untilNanos, Operation lock) {}
 
     /** Checks all locks in a history. */
-    public Verdict check(List<Call> calls) {
-        Map<String, List<Call>> byLock = new TreeMap<>();
-        for (Call call : calls) {
+    public Verdict check(List<Operation> calls) {
+        Map<String, List<Operation>> byLock = new TreeMap<>();
+        for (Operation call : calls) {
             if (call.f().equals("lock") || ends(call)) {
                 byLock.computeIfAbsent(call.key(), key -> new ArrayList<>()).add(call);
             }
@@ -51,20 +51,20 @@ public final class MutualExclusionChecker {
         return Verdict.of("holders", problems);
     }
 
-    private static boolean ends(Call call) {
+    private static boolean ends(Operation call) {
         return call.f().equals("unlock") || call.f().equals("lost-lock");
     }
 
-    private static List<Hold> holds(List<Call> events) {
+    private static List<Hold> holds(List<Operation> events) {
         Map<Object, Long> ends = new HashMap<>();
-        for (Call call : events) {
+        for (Operation call : events) {
             if (ends(call) && call.argument() != null) {
                 long late = call.f().equals("lost-lock") ? NOTIFICATION_DELAY_NANOS : 0;
                 ends.merge(call.argument(), call.begin().time() - late, Math::min);
             }
         }
         List<Hold> holds = new ArrayList<>();
-        for (Call call : events) {
+        for (Operation call : events) {
             if (call.f().equals("lock") && call.outcome() == OpType.OK && call.end() != null) {
                 long until = Math.min(leaseEnd(call), ends.getOrDefault(call.number("token"), Long.MAX_VALUE));
                 if (until > call.end().time()) {
@@ -77,7 +77,7 @@ public final class MutualExclusionChecker {
     }
 
     /** The earliest time at which a lock's lease may expire, or {@code Long.MAX_VALUE} if it is renewed. */
-    private static long leaseEnd(Call lock) {
+    private static long leaseEnd(Operation lock) {
         return lock.begin().extra().containsKey("ttl")
                 ? field(lock, "lease-sent") + TimeUnit.MILLISECONDS.toNanos(field(lock, "ttl"))
                 : Long.MAX_VALUE;
@@ -98,22 +98,22 @@ public final class MutualExclusionChecker {
     }
 
     /** Checks that tokens are unique, and that a lock requested after another was granted has a greater token. */
-    private static void tokens(List<Call> events, List<String> problems) {
-        Map<Long, Call> owners = new HashMap<>();
-        List<Call> granted = events.stream()
+    private static void tokens(List<Operation> events, List<String> problems) {
+        Map<Long, Operation> owners = new HashMap<>();
+        List<Operation> granted = events.stream()
                 .filter(call -> call.f().equals("lock") && call.outcome() == OpType.OK)
                 .toList();
-        for (Call call : granted) {
-            Call other = owners.put(call.number("token"), call);
+        for (Operation call : granted) {
+            Operation other = owners.put(call.number("token"), call);
             if (other != null) {
                 problems.add("one token for two holders: " + other + " and " + call);
             }
         }
-        List<Call> byEnd = new ArrayList<>(granted);
-        byEnd.sort(Comparator.comparingLong(Call::endIndex));
+        List<Operation> byEnd = new ArrayList<>(granted);
+        byEnd.sort(Comparator.comparingLong(Operation::endIndex));
         int next = 0;
-        Call greatest = null;
-        for (Call call : granted) {
+        Operation greatest = null;
+        for (Operation call : granted) {
             for (;
                     next < byEnd.size()
                             && byEnd.get(next).endIndex() < call.begin().index();
@@ -129,7 +129,7 @@ public final class MutualExclusionChecker {
         }
     }
 
-    private static long field(Call call, String name) {
+    private static long field(Operation call, String name) {
         return call.begin().extra().get(name) instanceof Long number ? number : 0;
     }
 }

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,10 +25,10 @@ public final class NumberReuseChecker {
     private NumberReuseChecker() {}
 
     /** Checks all numbers in a history. */
-    public static Verdict check(List<Call> calls) {
+    public static Verdict check(List<Operation> calls) {
         NumberReuseChecker checker = new NumberReuseChecker();
-        Map<String, List<Call>> series = new TreeMap<>();
-        for (Call call : calls) {
+        Map<String, List<Operation>> series = new TreeMap<>();
+        for (Operation call : calls) {
             String number = numberOf(call);
             if (!number.isEmpty() && call.outcome() == OpType.OK) {
                 String kind = number + " " + call.key();
@@ -44,7 +44,7 @@ public final class NumberReuseChecker {
         return Verdict.of("one-meaning", checker.problems);
     }
 
-    private static String numberOf(Call call) {
+    private static String numberOf(Operation call) {
         return switch (call.f()) {
             case "add" -> "revision";
             case "publish" -> "version";
@@ -53,7 +53,7 @@ public final class NumberReuseChecker {
         };
     }
 
-    private void saw(String kind, Call call) {
+    private void saw(String kind, Operation call) {
         for (Object item : HistoryValues.list(call.argument())) {
             List<?> pair = HistoryValues.list(item);
             requireUnique(kind, HistoryValues.number(pair.get(0)), String.valueOf(pair.get(1)));
@@ -69,13 +69,13 @@ public final class NumberReuseChecker {
         }
     }
 
-    private void requireIncreasing(List<Call> series) {
-        List<Call> byEnd = new ArrayList<>(series);
-        byEnd.sort(Comparator.comparingLong(Call::endIndex));
+    private void requireIncreasing(List<Operation> series) {
+        List<Operation> byEnd = new ArrayList<>(series);
+        byEnd.sort(Comparator.comparingLong(Operation::endIndex));
         String number = numberOf(series.get(0));
         int next = 0;
-        Call greatest = null;
-        for (Call call : series) {
+        Operation greatest = null;
+        for (Operation call : series) {
             for (;
                     next < byEnd.size()
                             && byEnd.get(next).endIndex() < call.begin().index();

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,9 +22,9 @@ public final class RegisterModel implements SequentialModel<Optional<Object>> {
     }
 
     @Override
-    public Optional<Optional<Object>> step(Optional<Object> state, Call call) {
+    public Optional<Optional<Object>> step(Optional<Object> state, Operation call) {
         return switch (call.f()) {
-            case "read" -> when(state.equals(Optional.ofNullable(call.answer())), state);
+            case "read" -> when(state.equals(Optional.ofNullable(call.result())), state);
             case "write" -> Optional.of(Optional.ofNullable(call.argument()));
             case "delete" -> Optional.of(Optional.empty());
             case "cas" -> cas(state, call);
@@ -34,7 +34,7 @@ public final class RegisterModel implements SequentialModel<Optional<Object>> {
     }
 
     @Override
-    public boolean isRemovable(Call call, List<Call> others) {
+    public boolean isRemovable(Operation call, List<Operation> others) {
         if (isObservation(call)) {
             return true;
         }
@@ -42,12 +42,12 @@ public final class RegisterModel implements SequentialModel<Optional<Object>> {
         return others.stream().noneMatch(other -> sees(other, valueAfter));
     }
 
-    private static boolean isObservation(Call call) {
+    private static boolean isObservation(Operation call) {
         return call.f().equals("read") || call.outcome() == OpType.FAIL;
     }
 
     /** The value that a successful write, compare-and-set or deletion leaves. */
-    private static Optional<Object> valueAfter(Call call) {
+    private static Optional<Object> valueAfter(Operation call) {
         return switch (call.f()) {
             case "write" -> Optional.ofNullable(call.argument());
             case "cas" -> Optional.ofNullable(pair(call).get(1));
@@ -55,9 +55,9 @@ public final class RegisterModel implements SequentialModel<Optional<Object>> {
         };
     }
 
-    private static boolean sees(Call call, Optional<Object> value) {
+    private static boolean sees(Operation call, Optional<Object> value) {
         if (call.f().equals("read")) {
-            return value.equals(Optional.ofNullable(call.answer()));
+            return value.equals(Optional.ofNullable(call.result()));
         }
         // A failed compare-and-set saw some other value than it expected, which may have been this one.
         return call.f().equals("cas")
@@ -66,15 +66,15 @@ public final class RegisterModel implements SequentialModel<Optional<Object>> {
     }
 
     @Override
-    public boolean isRelevant(Call call) {
+    public boolean isRelevant(Operation call) {
         return switch (call.outcome()) {
             case OK -> true;
-            case FAIL -> MISMATCH.equals(call.facts().get("error"));
+            case FAIL -> MISMATCH.equals(call.fields().get("error"));
             default -> !call.f().equals("read");
         };
     }
 
-    private static Optional<Optional<Object>> cas(Optional<Object> state, Call call) {
+    private static Optional<Optional<Object>> cas(Optional<Object> state, Operation call) {
         List<?> pair = pair(call);
         boolean holds = state.equals(Optional.ofNullable(pair.get(0)));
         if (call.outcome() == OpType.FAIL) {
@@ -83,7 +83,7 @@ public final class RegisterModel implements SequentialModel<Optional<Object>> {
         return when(holds, Optional.ofNullable(pair.get(1)));
     }
 
-    private static List<?> pair(Call cas) {
+    private static List<?> pair(Operation cas) {
         return (List<?>) Objects.requireNonNull(cas.argument(), "argument of cas");
     }
 

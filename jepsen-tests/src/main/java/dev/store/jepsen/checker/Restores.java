@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +29,7 @@ public final class Restores {
     }
 
     /** Finds the restores in a history. */
-    public static Restores of(List<Call> calls) {
+    public static Restores of(List<Operation> calls) {
         return new Restores(calls.stream()
                 .filter(call -> call.f().equals(CALL) && call.outcome() == OpType.OK)
                 .map(call -> new Restore(call.number(SAVING), call.number(RESTORED)))
@@ -47,8 +47,8 @@ public final class Restores {
      *
      * @param readName the name of the read operation
      */
-    public List<List<Call>> incarnations(List<Call> calls, String readName) {
-        List<List<Call>> incarnations = new ArrayList<>();
+    public List<List<Operation>> incarnations(List<Operation> calls, String readName) {
+        List<List<Operation>> incarnations = new ArrayList<>();
         long start = 0;
         for (int number = 0; number <= all.size(); number++) {
             long from = start;
@@ -58,18 +58,18 @@ public final class Restores {
                     .filter(call -> call.f().equals(readName)
                             ? isWithin(call, from, until)
                             : call.begin().time() < until)
-                    .map(call -> mayBeGone(call, before) ? new Call(call.begin(), null) : call)
+                    .map(call -> mayBeGone(call, before) ? new Operation(call.begin(), null) : call)
                     .toList());
             start = until;
         }
         return incarnations;
     }
 
-    private static boolean isWithin(Call call, long from, long until) {
+    private static boolean isWithin(Operation call, long from, long until) {
         return call.begin().time() >= from && (call.end() == null || call.end().time() < until);
     }
 
-    private static boolean mayBeGone(Call call, List<Restore> before) {
+    private static boolean mayBeGone(Operation call, List<Restore> before) {
         return call.outcome() == OpType.OK
                 && call.end() != null
                 && before.stream()

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ public final class RevisionOrderChecker {
     private static final String NAME = "revision-order";
 
     /** Checks operations against the timeline of their keys. */
-    public Verdict check(List<Call> calls, Timeline timeline) {
+    public Verdict check(List<Operation> calls, Timeline timeline) {
         List<String> problems = new ArrayList<>();
         responses(calls, timeline, problems);
         origins(calls, timeline, problems);
@@ -31,10 +31,10 @@ public final class RevisionOrderChecker {
         return Verdict.of(NAME, problems);
     }
 
-    private static void responses(List<Call> calls, Timeline timeline, List<String> problems) {
-        for (Call call : calls) {
+    private static void responses(List<Operation> calls, Timeline timeline, List<String> problems) {
+        for (Operation call : calls) {
             long revision = call.number("revision");
-            boolean mismatch = RegisterModel.MISMATCH.equals(call.facts().get("error"));
+            boolean mismatch = RegisterModel.MISMATCH.equals(call.fields().get("error"));
             if (call.outcome() != OpType.OK && !mismatch) {
                 continue;
             }
@@ -45,7 +45,7 @@ public final class RevisionOrderChecker {
             Optional<String> at = timeline.valueAt(call.key(), revision);
             switch (call.f()) {
                 case "read", "local-read" -> {
-                    if (!at.equals(text(call.answer()))) {
+                    if (!at.equals(text(call.result()))) {
                         problems.add("a read did not return the value at its revision, which is " + at + ": " + call);
                     }
                 }
@@ -63,7 +63,7 @@ public final class RevisionOrderChecker {
         }
     }
 
-    private static void cas(Call call, boolean mismatch, Timeline timeline, List<String> problems) {
+    private static void cas(Operation call, boolean mismatch, Timeline timeline, List<String> problems) {
         long revision = call.number("revision");
         Optional<String> expected = call.argument() instanceof List<?> pair ? text(pair.get(0)) : Optional.empty();
         if (mismatch) {
@@ -82,11 +82,11 @@ public final class RevisionOrderChecker {
         }
     }
 
-    private static void origins(List<Call> calls, Timeline timeline, List<String> problems) {
-        Map<String, Call> writers = new HashMap<>();
-        for (Call call : calls) {
+    private static void origins(List<Operation> calls, Timeline timeline, List<String> problems) {
+        Map<String, Operation> writers = new HashMap<>();
+        for (Operation call : calls) {
             written(call).ifPresent(value -> {
-                Call other = writers.put(call.key() + "=" + value, call);
+                Operation other = writers.put(call.key() + "=" + value, call);
                 if (other != null) {
                     throw new IllegalArgumentException("two writes of the same value: " + other + " and " + call);
                 }
@@ -98,7 +98,7 @@ public final class RevisionOrderChecker {
                 continue;
             }
             String written = change.key() + "=" + change.value();
-            Call writer = writers.get(written);
+            Operation writer = writers.get(written);
             if (writer == null) {
                 problems.add("a change that no client requested: " + change);
             } else if (writer.outcome() == OpType.FAIL) {
@@ -111,16 +111,16 @@ public final class RevisionOrderChecker {
     }
 
     /** If A completed before B began, B's revision must be at least A's, and greater if B is a write. */
-    private static void realTime(List<Call> calls, Timeline timeline, List<String> problems) {
+    private static void realTime(List<Operation> calls, Timeline timeline, List<String> problems) {
         Map<String, Long> effects = new HashMap<>();
         timeline.changes().forEach(change -> {
             if (change.value() != null) {
                 effects.putIfAbsent(change.key() + "=" + change.value(), change.revision());
             }
         });
-        record Point(long index, Call call, boolean begins) {}
+        record Point(long index, Operation call, boolean begins) {}
         List<Point> points = new ArrayList<>();
-        for (Call call : calls) {
+        for (Operation call : calls) {
             if (!call.f().equals("local-read")) {
                 points.add(new Point(call.begin().index(), call, true));
                 if (call.end() != null && call.number("revision") >= 0) {
@@ -130,9 +130,9 @@ public final class RevisionOrderChecker {
         }
         points.sort(Comparator.comparingLong(Point::index));
         long reached = 0;
-        Call reachedBy = null;
+        Operation reachedBy = null;
         for (Point point : points) {
-            Call call = point.call();
+            Operation call = point.call();
             if (!point.begins()) {
                 if (call.number("revision") > reached) {
                     reached = call.number("revision");
@@ -152,7 +152,7 @@ public final class RevisionOrderChecker {
     }
 
     /** The value that an operation writes if it takes effect. */
-    private static Optional<String> written(Call call) {
+    private static Optional<String> written(Operation call) {
         return switch (call.f()) {
             case "write" -> text(call.argument());
             case "cas" -> call.argument() instanceof List<?> pair ? text(pair.get(1)) : Optional.empty();

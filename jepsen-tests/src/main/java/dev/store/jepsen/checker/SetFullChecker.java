@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,10 +17,10 @@ import java.util.Set;
  */
 public final class SetFullChecker {
     /** Checks the operations on one set. */
-    public Verdict check(List<Call> calls) {
-        Map<Object, Call> adds = new HashMap<>();
-        List<Call> reads = new ArrayList<>();
-        for (Call call : calls) {
+    public Verdict check(List<Operation> calls) {
+        Map<Object, Operation> adds = new HashMap<>();
+        List<Operation> reads = new ArrayList<>();
+        for (Operation call : calls) {
             if (call.f().equals("add") && call.argument() != null) {
                 if (adds.put(call.argument(), call) != null) {
                     throw new IllegalArgumentException(call + " (expected: an element that was not added before)");
@@ -39,7 +39,7 @@ public final class SetFullChecker {
                 knownBy.put(element, "acknowledged at #" + add.endIndex());
             }
         });
-        for (Call read : reads) {
+        for (Operation read : reads) {
             for (Object element : elements(read, adds, problems)) {
                 if (known.getOrDefault(element, Long.MAX_VALUE) > read.endIndex()) {
                     known.put(element, read.endIndex());
@@ -47,8 +47,8 @@ public final class SetFullChecker {
                 }
             }
         }
-        for (Call read : reads) {
-            Set<Object> seen = new HashSet<>(HistoryValues.list(read.answer()));
+        for (Operation read : reads) {
+            Set<Object> seen = new HashSet<>(HistoryValues.list(read.result()));
             known.forEach((element, since) -> {
                 if (since < read.begin().index() && !seen.contains(element)) {
                     problems.add("element " + element + ", " + knownBy.get(element)
@@ -60,14 +60,14 @@ public final class SetFullChecker {
         return Verdict.of("set-full", problems);
     }
 
-    private static List<?> elements(Call read, Map<Object, Call> adds, List<String> problems) {
-        List<?> elements = HistoryValues.list(read.answer());
+    private static List<?> elements(Operation read, Map<Object, Operation> adds, List<String> problems) {
+        List<?> elements = HistoryValues.list(read.result());
         if (new HashSet<>(elements).size() != elements.size()) {
             problems.add("a duplicate element in the read that began at #"
                     + read.begin().index());
         }
         for (Object element : elements) {
-            Call add = adds.get(element);
+            Operation add = adds.get(element);
             if (add == null || add.begin().index() > read.endIndex()) {
                 problems.add("element " + element + ", which no client had added, is in the read that began at #"
                         + read.begin().index());

@@ -1,7 +1,7 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,12 +23,12 @@ public final class VersionsChecker {
     private static final long SURELY_KEPT = 80;
 
     /** Checks the publications and subscriptions in a history. */
-    public Verdict check(List<Call> calls) {
+    public Verdict check(List<Operation> calls) {
         List<String> problems = new ArrayList<>();
         Map<String, Map<Long, String>> contents = new HashMap<>();
         Map<String, Long> newest = new HashMap<>();
         published(calls, contents, newest, problems);
-        for (Call call : calls) {
+        for (Operation call : calls) {
             if (call.f().equals("subscription")) {
                 subscribed(call, contents, newest, problems);
             }
@@ -37,11 +37,11 @@ public final class VersionsChecker {
     }
 
     private static void published(
-            List<Call> calls,
+            List<Operation> calls,
             Map<String, Map<Long, String>> contents,
             Map<String, Long> newest,
             List<String> problems) {
-        for (Call call : calls) {
+        for (Operation call : calls) {
             boolean publishes = call.f().equals("publish");
             if ((publishes || call.f().equals("roll-back")) && call.outcome() == OpType.OK) {
                 long version = call.number("version");
@@ -58,14 +58,14 @@ public final class VersionsChecker {
     }
 
     private static void subscribed(
-            Call subscription,
+            Operation subscription,
             Map<String, Map<Long, String>> contents,
             Map<String, Long> newest,
             List<String> problems) {
         String entry = subscription.key();
         Map<Long, String> known = contents.getOrDefault(entry, Map.of());
         long last = 0;
-        for (Object item : HistoryValues.list(subscription.answer())) {
+        for (Object item : HistoryValues.list(subscription.result())) {
             List<?> parts = HistoryValues.list(item);
             String kind = String.valueOf(parts.get(0));
             long version = HistoryValues.number(parts.get(1));

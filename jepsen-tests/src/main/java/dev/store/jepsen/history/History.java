@@ -31,9 +31,9 @@ public record History(List<Op> ops) {
     }
 
     /** The operations, in order of invocation. */
-    public List<Call> calls() {
+    public List<Operation> calls() {
         Map<Long, Op> open = new HashMap<>();
-        List<Call> calls = new ArrayList<>();
+        List<Operation> calls = new ArrayList<>();
         Map<Long, Integer> places = new HashMap<>();
         for (Op op : ops) {
             if (op.type() == OpType.INVOKE) {
@@ -42,7 +42,7 @@ public record History(List<Op> ops) {
                             "process " + op.process() + " invokes two concurrent operations at index " + op.index());
                 }
                 places.put(op.process(), calls.size());
-                calls.add(new Call(op, null));
+                calls.add(new Operation(op, null));
             } else {
                 Op begin = open.remove(op.process());
                 Integer place = places.get(op.process());
@@ -50,14 +50,14 @@ public record History(List<Op> ops) {
                     throw new IllegalArgumentException("process " + op.process()
                             + " completes an operation that it did not invoke at index " + op.index());
                 }
-                calls.set(place, new Call(begin, op));
+                calls.set(place, new Operation(begin, op));
             }
         }
         return calls;
     }
 
     /** The operations with one of these functions, in order of invocation. */
-    public List<Call> calls(String... fs) {
+    public List<Operation> calls(String... fs) {
         List<String> wanted = List.of(fs);
         return calls().stream().filter(call -> wanted.contains(call.f())).toList();
     }
@@ -68,17 +68,17 @@ public record History(List<Op> ops) {
     }
 
     /** Writes {@code history.edn} and {@code history.json} into a directory, each with one event per line. */
-    public void writeTo(Path folder) {
+    public void writeTo(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.write(
-                    folder.resolve("history.edn"),
+                    directory.resolve("history.edn"),
                     ops.stream().map(op -> Edn.write(op.toMap())).toList());
             Files.write(
-                    folder.resolve("history.json"),
+                    directory.resolve("history.json"),
                     ops.stream().map(op -> GSON.toJson(op.toMap())).toList());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the history to " + folder, e);
+            throw new UncheckedIOException("cannot write the history to " + directory, e);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.store.jepsen.nemesis;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,11 +19,11 @@ import java.util.Random;
  */
 public final class Nemesis {
     private final Scene scene;
-    private final Recorder.Worker worker;
+    private final HistoryRecorder.Worker worker;
     private final List<String> log = new ArrayList<>();
     private boolean mayStop;
 
-    public Nemesis(Cluster cluster, Recorder recorder, Random random) {
+    public Nemesis(Cluster cluster, HistoryRecorder recorder, Random random) {
         this.scene = new Scene(cluster, random, new Moments(recorder::nanos));
         this.worker = recorder.worker();
     }

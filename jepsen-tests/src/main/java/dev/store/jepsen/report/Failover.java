@@ -1,7 +1,7 @@
 package dev.store.jepsen.report;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,12 +43,12 @@ public record Failover(String fault, @Nullable Double seconds) {
     private static final double NANOS = 1e9;
 
     /** The failovers of a run, in order. Empty if the workload has no suitable writes. */
-    static List<Failover> of(List<Call> calls) {
-        List<Call> writes = calls.stream()
+    static List<Failover> of(List<Operation> calls) {
+        List<Operation> writes = calls.stream()
                 .filter(call -> call.outcome() == OpType.OK && isWrite(call))
                 .toList();
         List<Failover> found = new ArrayList<>();
-        for (Call call : calls) {
+        for (Operation call : calls) {
             String fault = call.f().replaceFirst("^nemesis-", "");
             long struck = call.number("struck");
             long harmed = call.number("harmed");
@@ -59,9 +59,9 @@ public record Failover(String fault, @Nullable Double seconds) {
         return found;
     }
 
-    private static @Nullable Double seconds(List<Call> writes, long struck, long harmed) {
+    private static @Nullable Double seconds(List<Operation> writes, long struck, long harmed) {
         long first = Long.MAX_VALUE;
-        for (Call write : writes) {
+        for (Operation write : writes) {
             if (write.begin().time() >= harmed && write.end() != null) {
                 first = Math.min(first, write.end().time());
             }
@@ -69,7 +69,7 @@ public record Failover(String fault, @Nullable Double seconds) {
         return first == Long.MAX_VALUE ? null : (first - struck) / NANOS;
     }
 
-    private static boolean isWrite(Call call) {
+    private static boolean isWrite(Operation call) {
         return WRITES.contains(call.f()) || (call.f().equals("txn") && appends(call.argument()));
     }
 

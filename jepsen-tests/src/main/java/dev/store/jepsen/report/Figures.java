@@ -1,8 +1,8 @@
 package dev.store.jepsen.report;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -56,13 +56,13 @@ public record Figures(
     public record Strike(String name, double fromSeconds, double untilSeconds, double silenceSeconds, boolean bit) {}
 
     /** Whether an operation is a client request, as opposed to a fault or a fact about the run. */
-    public static boolean isTraffic(Call call) {
+    public static boolean isTraffic(Operation call) {
         return !ABOUT.contains(call.f()) && !call.f().startsWith("nemesis-");
     }
 
     /** Computes the statistics of a history. */
     public static Figures of(History history) {
-        List<Call> calls = history.calls();
+        List<Operation> calls = history.calls();
         double end = history.ops().isEmpty()
                 ? 0
                 : history.ops().get(history.ops().size() - 1).time() / NANOS;
@@ -76,7 +76,7 @@ public record Figures(
         List<Strike> strikes = new ArrayList<>();
         double[] answers = answers(calls);
         EnumMap<OpType, Integer> totals = new EnumMap<>(OpType.class);
-        for (Call call : calls) {
+        for (Operation call : calls) {
             double until = call.end() == null ? end : call.end().time() / NANOS;
             if (call.f().startsWith("nemesis-")) {
                 strikes.add(new Strike(
@@ -115,7 +115,7 @@ public record Figures(
                 Failover.of(calls));
     }
 
-    private static double[] answers(List<Call> calls) {
+    private static double[] answers(List<Operation> calls) {
         return calls.stream()
                 .filter(call -> isTraffic(call) && call.outcome() == OpType.OK && call.end() != null)
                 .mapToDouble(call -> call.end() == null ? 0 : call.end().time() / NANOS)

@@ -1,8 +1,8 @@
 package dev.store.jepsen.report;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param calls the operations, in order of invocation
  * @param named the invocation indexes of the operations that the problem names
  */
-public record Witness(List<Call> calls, Set<Long> named) {
+public record Witness(List<Operation> calls, Set<Long> named) {
     /** An empty witness. */
     public static final Witness NONE = new Witness(List.of(), Set.of());
 
@@ -37,7 +37,7 @@ public record Witness(List<Call> calls, Set<Long> named) {
 
     /** Builds the witness for the first of these reasons that names operations. */
     public static Witness of(History history, List<String> reasons) {
-        List<Call> all = history.calls();
+        List<Operation> all = history.calls();
         for (String reason : reasons) {
             // A verdict lists one problem per line. Showing the first is enough.
             for (String problem : reason.split("\n", -1)) {
@@ -46,7 +46,7 @@ public record Witness(List<Call> calls, Set<Long> named) {
                 while (matcher.find()) {
                     places.add(Long.parseLong(matcher.group(1)));
                 }
-                List<Call> named = all.stream()
+                List<Operation> named = all.stream()
                         .filter(call -> places.contains(call.begin().index()))
                         .toList();
                 if (!named.isEmpty()) {
@@ -57,7 +57,7 @@ public record Witness(List<Call> calls, Set<Long> named) {
         return NONE;
     }
 
-    private static Witness around(List<Call> all, List<Call> named) {
+    private static Witness around(List<Operation> all, List<Operation> named) {
         long from = named.stream().mapToLong(call -> call.begin().index()).min().orElse(0);
         long until = named.stream()
                 .mapToLong(call -> call.end() == null ? from : call.end().index())
@@ -65,12 +65,12 @@ public record Witness(List<Call> calls, Set<Long> named) {
                 .orElse(from);
         Set<String> keys = new HashSet<>();
         Set<Long> places = new HashSet<>();
-        for (Call call : named) {
+        for (Operation call : named) {
             keys.add(call.key());
             places.add(call.begin().index());
         }
-        List<Call> shown = new ArrayList<>(named);
-        for (Call call : all) {
+        List<Operation> shown = new ArrayList<>(named);
+        for (Operation call : all) {
             boolean overlaps = call.begin().index() <= until && call.endIndex() >= from;
             if (shown.size() < MOST
                     && overlaps
@@ -93,7 +93,7 @@ public record Witness(List<Call> calls, Set<Long> named) {
         TreeSet<Long> processes = new TreeSet<>();
         long first = Long.MAX_VALUE;
         long last = 0;
-        for (Call call : calls) {
+        for (Operation call : calls) {
             processes.add(call.begin().process());
             first = Math.min(first, call.begin().time());
             last = Math.max(
@@ -115,7 +115,7 @@ public record Witness(List<Call> calls, Set<Long> named) {
                     i * ROW + 11,
                     i * ROW + 11));
         }
-        for (Call call : calls) {
+        for (Operation call : calls) {
             int row = rows.indexOf(call.begin().process());
             double x = LEFT + (call.begin().time() - first) * scale;
             long end = call.end() == null ? last : call.end().time();
@@ -145,8 +145,8 @@ public record Witness(List<Call> calls, Set<Long> named) {
         return svg.toString();
     }
 
-    private static String shortly(Call call) {
-        Object what = call.f().contains("read") || call.argument() == null ? call.answer() : call.argument();
+    private static String shortly(Operation call) {
+        Object what = call.f().contains("read") || call.argument() == null ? call.result() : call.argument();
         String text = call.f() + " " + call.key() + " " + what;
         return text.length() > 40 ? text.substring(0, 39) + "…" : text;
     }

@@ -3,7 +3,7 @@ package dev.store.jepsen.run;
 import dev.store.api.v1.CompactRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ final class Compactor implements AutoCloseable {
     private static final long BEHIND = 100;
 
     private final List<Node> nodes;
-    private final Recorder.Worker worker;
+    private final HistoryRecorder.Worker worker;
     private final Random random;
     private final Supplier<Long> safe;
     private final Thread thread = new Thread(this::run, "jepsen-compactor");
@@ -29,7 +29,7 @@ final class Compactor implements AutoCloseable {
      *
      * @param safe the revision up to which the test harness no longer needs the MVCC history
      */
-    Compactor(List<Node> nodes, Recorder recorder, Random random, Supplier<Long> safe) {
+    Compactor(List<Node> nodes, HistoryRecorder recorder, Random random, Supplier<Long> safe) {
         this.nodes = nodes;
         this.worker = recorder.worker();
         this.random = random;

@@ -16,9 +16,9 @@ import dev.store.jepsen.checker.Restores;
 import dev.store.jepsen.checker.SetFullChecker;
 import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.checker.VersionsChecker;
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import dev.store.jepsen.workload.AccessWorkload;
 import dev.store.jepsen.workload.BankWorkload;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class Judge {
 
     /** The workload that a history names. Throws IllegalArgumentException if it names none. */
     public static WorkloadKind workload(History history) {
-        List<Call> found = history.calls("run");
+        List<Operation> found = history.calls("run");
         if (found.isEmpty()) {
             throw new IllegalArgumentException(
                     "the history has no run operation (expected: one, which names the workload)");
@@ -47,7 +47,7 @@ public final class Judge {
 
     /** Runs all applicable checkers on a history. */
     public static List<Verdict> verdicts(History history) {
-        List<Call> calls = history.calls();
+        List<Operation> calls = history.calls();
         List<Verdict> verdicts = new ArrayList<>(
                 switch (workload(history)) {
                     case REGISTER, WATCH -> Histories.registers(history, SEARCH);
@@ -86,7 +86,7 @@ public final class Judge {
     }
 
     /** Checks the set workload, with one verdict for each incarnation of the cluster. */
-    private static List<Verdict> sets(List<Call> calls) {
+    private static List<Verdict> sets(List<Operation> calls) {
         return Restores.of(calls).incarnations(calls, "read-set").stream()
                 .map(incarnation -> new SetFullChecker().check(incarnation))
                 .toList();
@@ -94,13 +94,13 @@ public final class Judge {
 
     /** The result of the final comparison of the members' hashes. */
     private static Verdict members(History history) {
-        List<Call> compared = history.calls("compare-members");
+        List<Operation> compared = history.calls("compare-members");
         if (compared.isEmpty()) {
             return new Verdict("members", Verdict.Status.UNKNOWN, List.of("members were never compared"));
         }
         List<String> problems = compared.stream()
                 .filter(call -> call.outcome() != OpType.OK)
-                .map(call -> String.valueOf(call.facts().get("error")))
+                .map(call -> String.valueOf(call.fields().get("error")))
                 .toList();
         return new Verdict("members", problems.isEmpty() ? Verdict.Status.VALID : Verdict.Status.INVALID, problems);
     }

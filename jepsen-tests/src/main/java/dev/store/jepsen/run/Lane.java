@@ -2,8 +2,8 @@ package dev.store.jepsen.run;
 
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.history.OpType;
-import dev.store.jepsen.history.Recorder;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.workload.Workload;
 import java.time.Duration;
@@ -13,11 +13,11 @@ import java.util.function.LongSupplier;
 
 /** One workload within a run, with its own watchers and history. */
 final class Lane implements AutoCloseable {
-    private final Recorder recorder;
+    private final HistoryRecorder recorder;
     private final Watchers watchers;
     private final Workload workload;
 
-    Lane(Cell cell, Cluster cluster, Recorder recorder, Random random) {
+    Lane(Cell cell, Cluster cluster, HistoryRecorder recorder, Random random) {
         List<Node> nodes = cluster.nodes();
         this.recorder = recorder;
         // No watchers under a restore: events from before it do not describe the state after it.

@@ -5,7 +5,7 @@ import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.MemberHashes;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.nemesis.Nemesis;
@@ -32,7 +32,7 @@ final class Round implements AutoCloseable {
 
     private final Cell cell;
     private final Cluster cluster;
-    private final Recorder recorder;
+    private final HistoryRecorder recorder;
     private final Random random;
     private final List<Lane> lanes = new ArrayList<>();
     private final Population population;
@@ -47,7 +47,7 @@ final class Round implements AutoCloseable {
      * @param recorder records events that belong in every cell's history, such as faults
      * @param histories the recorder of each cell
      */
-    Round(List<Cell> cells, Cluster cluster, Recorder recorder, List<Recorder> histories, PrintStream out) {
+    Round(List<Cell> cells, Cluster cluster, HistoryRecorder recorder, List<HistoryRecorder> histories, PrintStream out) {
         this.cell = cells.get(0);
         this.cluster = cluster;
         this.recorder = recorder;
@@ -85,7 +85,7 @@ final class Round implements AutoCloseable {
         laps.end("mend");
         lanes.forEach(lane -> lane.finish(this::revision, HEAL));
         population.finish(HEAL);
-        Recorder.Worker worker = recorder.worker();
+        HistoryRecorder.Worker worker = recorder.worker();
         worker.invoke("compare-members", null, Map.of());
         try {
             worker.ok(MemberHashes.requireEqual(cluster, HEAL), Map.of());

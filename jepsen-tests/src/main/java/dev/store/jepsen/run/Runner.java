@@ -12,7 +12,7 @@ import dev.store.jepsen.cluster.NamespaceNetwork;
 import dev.store.jepsen.cluster.PreparedState;
 import dev.store.jepsen.cluster.TlsConfig;
 import dev.store.jepsen.history.History;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.nemesis.Need;
 import dev.store.jepsen.report.Figures;
@@ -83,8 +83,8 @@ public final class Runner {
     public List<Outcome> run(List<Cell> cells, Function<Cell, Path> folders) {
         Laps laps = new Laps();
         cells.forEach(cell -> out.println("run " + cell + " -> " + folders.apply(cell)));
-        Recorder recorder = new Recorder();
-        List<Recorder> histories =
+        HistoryRecorder recorder = new HistoryRecorder();
+        List<HistoryRecorder> histories =
                 cells.stream().map(cell -> begun(cell, recorder)).toList();
         List<String> reasons = new ArrayList<>();
         List<String> faults = new ArrayList<>();
@@ -113,9 +113,9 @@ public final class Runner {
         return outcomes;
     }
 
-    private static Recorder begun(Cell cell, Recorder recorder) {
-        Recorder history = recorder.part();
-        Recorder.Worker about = history.worker();
+    private static HistoryRecorder begun(Cell cell, HistoryRecorder recorder) {
+        HistoryRecorder history = recorder.child();
+        HistoryRecorder.Worker about = history.worker();
         about.invoke("run", cell.toString(), Map.of("key", cell.workload().word()));
         about.ok(cell.toString(), Map.of());
         return history;

@@ -1,7 +1,7 @@
 package dev.store.jepsen.run;
 
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -14,4 +14,4 @@ import java.util.function.Supplier;
  * @param random the source of random choices
  * @param revision the newest revision that the run has observed
  */
-record Traffic(List<Node> nodes, Recorder recorder, Random random, Supplier<Long> revision) {}
+record Traffic(List<Node> nodes, HistoryRecorder recorder, Random random, Supplier<Long> revision) {}

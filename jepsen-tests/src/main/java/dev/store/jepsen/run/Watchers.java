@@ -3,7 +3,7 @@ package dev.store.jepsen.run;
 import dev.store.jepsen.checker.HistoryValues;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.workload.WatchProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class Watchers implements AutoCloseable {
     }
 
     /** Waits until all watchers have reached a revision, then writes their events and the timeline to the history. */
-    void record(Recorder.Worker worker, long until, Duration limit) {
+    void record(HistoryRecorder.Worker worker, long until, Duration limit) {
         if (all.isEmpty()) {
             return;
         }

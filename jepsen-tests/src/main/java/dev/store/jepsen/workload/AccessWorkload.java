@@ -15,7 +15,7 @@ import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
@@ -49,7 +49,7 @@ public final class AccessWorkload extends ClientsWorkload {
     private final Clients administrator = new Clients();
     private volatile String token = "";
 
-    public AccessWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public AccessWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("access", CLIENTS, 5));
         this.name = "writer-" + Long.toHexString(random.nextLong());
         this.grant = Grant.newBuilder()

@@ -13,8 +13,8 @@ import dev.store.api.v1.TxnResponse;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.history.Keyword;
-import dev.store.jepsen.history.Recorder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class AppendWorkload extends ClientsWorkload {
 
     private final AtomicLong elements = new AtomicLong();
 
-    public AppendWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public AppendWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("append", CLIENTS, 10));
     }
 

@@ -12,7 +12,7 @@ import dev.store.api.locks.LockSpec;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StableEndpoints;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
     private final Clients fickle = new Clients();
     private final Wishes wishes = new Wishes();
 
-    public ApplicationWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public ApplicationWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("application", APPLICATIONS, 15));
         this.fronts = new StableEndpoints(nodes);
     }

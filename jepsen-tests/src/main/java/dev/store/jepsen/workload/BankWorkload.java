@@ -17,7 +17,7 @@ import dev.store.api.v1.TxnResponse;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class BankWorkload extends ClientsWorkload {
     private final AtomicLong newest = new AtomicLong();
     private volatile long first;
 
-    public BankWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public BankWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("bank", CLIENTS, 10));
     }
 

@@ -7,7 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,10 +28,10 @@ final class Caller {
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
     private final List<Node> nodes;
-    private final Recorder.Worker worker;
+    private final HistoryRecorder.Worker worker;
     private final Random random;
 
-    Caller(List<Node> nodes, Recorder recorder, Random random) {
+    Caller(List<Node> nodes, HistoryRecorder recorder, Random random) {
         this.nodes = List.copyOf(nodes);
         this.worker = recorder.worker();
         this.random = random;

@@ -3,7 +3,7 @@ package dev.store.jepsen.workload;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 abstract class ClientsWorkload implements Workload {
     final List<Node> nodes;
-    final Recorder recorder;
+    final HistoryRecorder recorder;
     final Random random;
     private final Crowd crowd;
     private final Clients clients = new Clients();
@@ -34,7 +34,7 @@ abstract class ClientsWorkload implements Workload {
         }
     }
 
-    ClientsWorkload(List<Node> nodes, Recorder recorder, Random random, Crowd crowd) {
+    ClientsWorkload(List<Node> nodes, HistoryRecorder recorder, Random random, Crowd crowd) {
         this.nodes = nodes;
         this.recorder = recorder;
         this.random = random;

@@ -6,7 +6,7 @@ import dev.store.api.configuration.Published;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StableEndpoints;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class ConfigWorkload extends ClientsWorkload {
     private final AtomicLong contents = new AtomicLong();
     private final AtomicLong[] newest = new AtomicLong[ENTRIES];
 
-    public ConfigWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public ConfigWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("config", CLIENTS, 15));
         this.fronts = new StableEndpoints(nodes);
         for (int i = 0; i < ENTRIES; i++) {

@@ -9,7 +9,7 @@ import dev.store.api.locks.Observation;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StableEndpoints;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class ElectionWorkload extends ClientsWorkload {
     private final List<List<Object>> seen = new ArrayList<>();
     private final AtomicLong terms = new AtomicLong();
 
-    public ElectionWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public ElectionWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("election", CLIENTS, 5));
         this.fronts = new StableEndpoints(nodes);
     }
@@ -60,7 +60,7 @@ public final class ElectionWorkload extends ClientsWorkload {
     @Override
     Runnable client(Random mine) {
         StoreClient store = store();
-        Recorder.Worker worker = recorder.worker();
+        HistoryRecorder.Worker worker = recorder.worker();
         return () -> turn(store, worker, mine);
     }
 
@@ -74,7 +74,7 @@ public final class ElectionWorkload extends ClientsWorkload {
                 () -> java.util.Optional.of(store().locks()
                         .lock(LockSpec.exclusive(NAME).owner(owner).atMost(Duration.ofSeconds(20)))
                         .join()));
-        Recorder.Worker worker = recorder.worker();
+        HistoryRecorder.Worker worker = recorder.worker();
         for (int i = 0; i < observations.size(); i++) {
             List<Object> sights = seen.get(i);
             Await.until(Await.TIMEOUT, "the final leader at each observer", () -> {
@@ -98,7 +98,7 @@ public final class ElectionWorkload extends ClientsWorkload {
         }
     }
 
-    private void turn(StoreClient store, Recorder.Worker worker, Random mine) {
+    private void turn(StoreClient store, HistoryRecorder.Worker worker, Random mine) {
         String owner = "candidate-" + terms.incrementAndGet();
         worker.invoke("lock", owner, Map.of("key", NAME, "lease-sent", 0L, "ttl", 0L));
         CompletableFuture<HeldLock> asked = store.locks()

@@ -24,7 +24,7 @@ import dev.store.api.v1.TxnResponse;
 import dev.store.jepsen.checker.RegisterModel;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
  * error code decides whether a failure is recorded as {@code fail} or {@code info}. Not thread-safe.
  */
 public final class KvProcess {
-    private final Recorder.Worker worker;
+    private final HistoryRecorder.Worker worker;
     private final Duration deadline;
     private final long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private long sequence;
 
     /** Creates a process whose requests have this deadline. */
-    public KvProcess(Recorder recorder, Duration deadline) {
+    public KvProcess(HistoryRecorder recorder, Duration deadline) {
         this.worker = recorder.worker();
         this.deadline = deadline;
     }

@@ -15,7 +15,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -30,15 +30,15 @@ import java.util.concurrent.TimeoutException;
 public final class LeaseProcess {
     private static final Duration CALL = Duration.ofSeconds(10);
 
-    private final Recorder.Worker worker;
-    private final Recorder.Worker observer;
+    private final HistoryRecorder.Worker worker;
+    private final HistoryRecorder.Worker observer;
     private final ByteString key;
     private final String name;
     private long leaseId;
     private long attached;
 
     /** Creates an owner that will attach this key. */
-    public LeaseProcess(Recorder recorder, String key) {
+    public LeaseProcess(HistoryRecorder recorder, String key) {
         this.worker = recorder.worker();
         this.observer = recorder.worker();
         this.key = ByteString.copyFromUtf8(key);

@@ -2,7 +2,7 @@ package dev.store.jepsen.workload;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +15,7 @@ public final class LeaseWorkload extends ClientsWorkload {
 
     private final AtomicLong numbers = new AtomicLong();
 
-    public LeaseWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public LeaseWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("lease", CLIENTS, 20));
     }
 

@@ -9,7 +9,7 @@ import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.StableEndpoints;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ final class LockOwner implements AutoCloseable {
     private static final Duration WAIT = Duration.ofMillis(2_500);
 
     private final StableEndpoints fronts;
-    private final Recorder recorder;
+    private final HistoryRecorder recorder;
     private final StoreCalls calls;
     private final Random mine;
     private final Map<String, FencedResource> resources;
@@ -40,7 +40,7 @@ final class LockOwner implements AutoCloseable {
      *
      * @param resources the external resource that each lock protects
      */
-    LockOwner(StableEndpoints fronts, Recorder recorder, Random mine, Map<String, FencedResource> resources) {
+    LockOwner(StableEndpoints fronts, HistoryRecorder recorder, Random mine, Map<String, FencedResource> resources) {
         this.fronts = fronts;
         this.recorder = recorder;
         this.calls = new StoreCalls(recorder);

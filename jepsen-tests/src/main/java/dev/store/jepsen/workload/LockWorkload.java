@@ -4,7 +4,7 @@ import dev.store.api.locks.LockSpec;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StableEndpoints;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ public final class LockWorkload extends ClientsWorkload {
     private final Map<String, FencedResource> resources = new ConcurrentHashMap<>();
 
     /** Creates the workload for locks with this maximum number of concurrent holders. */
-    public LockWorkload(List<Node> nodes, Recorder recorder, Random random, int permits) {
+    public LockWorkload(List<Node> nodes, HistoryRecorder recorder, Random random, int permits) {
         super(nodes, recorder, random, Crowd.of("lock", CLIENTS, 5));
         this.permits = permits;
         this.names = permits == 1

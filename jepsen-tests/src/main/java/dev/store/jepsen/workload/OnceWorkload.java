@@ -1,7 +1,7 @@
 package dev.store.jepsen.workload;
 
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +20,7 @@ public final class OnceWorkload extends ClientsWorkload {
 
     private final AtomicLong values = new AtomicLong();
 
-    public OnceWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public OnceWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("once", CLIENTS, 15));
     }
 

@@ -1,7 +1,7 @@
 package dev.store.jepsen.workload;
 
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +15,7 @@ public final class RegisterTraffic implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(2);
 
     private final List<Node> nodes;
-    private final Recorder recorder;
+    private final HistoryRecorder recorder;
     private final String prefix;
     private final int keys;
     private final AtomicLong values = new AtomicLong();
@@ -27,7 +27,7 @@ public final class RegisterTraffic implements AutoCloseable {
      * @param prefix the prefix of the keys
      * @param keys the number of keys
      */
-    public RegisterTraffic(List<Node> nodes, Recorder recorder, String prefix, int keys) {
+    public RegisterTraffic(List<Node> nodes, HistoryRecorder recorder, String prefix, int keys) {
         this.nodes = List.copyOf(nodes);
         this.recorder = recorder;
         this.prefix = prefix;

@@ -1,7 +1,7 @@
 package dev.store.jepsen.workload;
 
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +14,7 @@ public final class RegisterWorkload implements Workload {
     private final RegisterTraffic traffic;
     private final Random random;
 
-    public RegisterWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public RegisterWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         this.traffic = new RegisterTraffic(nodes, recorder, "register/", KEYS);
         this.random = random;
     }

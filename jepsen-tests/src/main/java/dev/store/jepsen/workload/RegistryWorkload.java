@@ -11,7 +11,7 @@ import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StableEndpoints;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class RegistryWorkload extends ClientsWorkload {
     private final Queue<String> doubtful = new ConcurrentLinkedQueue<>();
     private final Map<String, String> endings = new ConcurrentHashMap<>();
 
-    public RegistryWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public RegistryWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("registry", CLIENTS, 20));
         this.fronts = new StableEndpoints(nodes);
         for (int i = 0; i < STORES; i++) {
@@ -53,7 +53,7 @@ public final class RegistryWorkload extends ClientsWorkload {
     @Override
     Runnable client(Random mine) {
         StoreCalls calls = new StoreCalls(recorder);
-        Recorder.Worker observer = recorder.worker();
+        HistoryRecorder.Worker observer = recorder.worker();
         return () -> {
             if (mine.nextInt(4) == 0) {
                 hesitate(store(mine), mine);
@@ -67,7 +67,7 @@ public final class RegistryWorkload extends ClientsWorkload {
         return stores[mine.nextInt(STORES)];
     }
 
-    private void live(StoreCalls calls, Recorder.Worker observer, Random mine) {
+    private void live(StoreCalls calls, HistoryRecorder.Worker observer, Random mine) {
         StoreClient store = store(mine);
         String id = "i" + numbers.incrementAndGet();
         long ttl = 1_500L + mine.nextInt(2_000);

@@ -11,7 +11,7 @@ import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.NodeClient;
 import dev.store.jepsen.cluster.Shim;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ public final class SetWorkload extends ClientsWorkload {
 
     private final AtomicLong elements = new AtomicLong();
 
-    public SetWorkload(List<Node> nodes, Recorder recorder, Random random) {
+    public SetWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
         super(nodes, recorder, random, Crowd.of("set", CLIENTS, 15));
     }
 

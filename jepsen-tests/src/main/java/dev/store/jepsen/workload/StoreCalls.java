@@ -3,7 +3,7 @@ package dev.store.jepsen.workload;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A logical process that sends requests through the Java client, with its failover and retries. Not thread-safe. */
 final class StoreCalls {
-    private final Recorder.Worker worker;
+    private final HistoryRecorder.Worker worker;
 
-    StoreCalls(Recorder recorder) {
+    StoreCalls(HistoryRecorder recorder) {
         this.worker = recorder.worker();
     }
 

@@ -16,7 +16,7 @@ import dev.store.jepsen.checker.WatchMessage;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,7 +124,7 @@ public final class WatchProcess implements AutoCloseable {
     }
 
     /** Writes the received messages to a history, with the revision that the watcher must have reached. */
-    public void record(Recorder.Worker worker, long until) {
+    public void record(HistoryRecorder.Worker worker, long until) {
         worker.invoke("watched", name, Map.of("key", prefix));
         worker.ok(HistoryValues.write(sightings()), Map.of("until", until, "connections", (long) connections()));
     }

@@ -2,7 +2,7 @@ package dev.store.jepsen.workload;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class WatchWorkload implements Workload {
     private static final int AROUND = 150;
 
     private final List<Node> nodes;
-    private final Recorder recorder;
+    private final HistoryRecorder recorder;
     private final Random random;
     private final Supplier<Long> revision;
     private final RegisterTraffic traffic;
@@ -34,7 +34,7 @@ public final class WatchWorkload implements Workload {
      *
      * @param revision the newest revision that the run has observed
      */
-    public WatchWorkload(List<Node> nodes, Recorder recorder, Random random, Supplier<Long> revision) {
+    public WatchWorkload(List<Node> nodes, HistoryRecorder recorder, Random random, Supplier<Long> revision) {
         this.nodes = nodes;
         this.recorder = recorder;
         this.random = random;
@@ -61,7 +61,7 @@ public final class WatchWorkload implements Workload {
     @Override
     public void finish() {
         long until = revision.get();
-        Recorder.Worker worker = recorder.worker();
+        HistoryRecorder.Worker worker = recorder.worker();
         for (WatchProcess watcher : watchers) {
             watcher.awaitRevision(until, Await.TIMEOUT);
             watcher.close();

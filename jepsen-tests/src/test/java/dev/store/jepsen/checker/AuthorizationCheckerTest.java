@@ -2,35 +2,35 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.Op;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker which requires that a write succeeds exactly when its client has the permission. */
 class AuthorizationCheckerTest {
-    private static List<String> problems(Call... calls) {
+    private static List<String> problems(Operation... calls) {
         return new AuthorizationChecker("allow", "write").check(List.of(calls)).problems();
     }
 
-    private static Call allow(long begin, long end, boolean allowed, long revision) {
+    private static Operation allow(long begin, long end, boolean allowed, long revision) {
         return RegisterOps.ok(begin, end, "allow", allowed, null, revision);
     }
 
-    private static Call write(long begin, long end, long revision) {
+    private static Operation write(long begin, long end, long revision) {
         return RegisterOps.ok(begin, end, "write", "v", null, revision);
     }
 
-    private static Call refused(long begin, long end) {
-        return new Call(
+    private static Operation refused(long begin, long end) {
+        return new Operation(
                 new Op(begin, begin, 1, OpType.INVOKE, "write", "v", Map.of()),
                 new Op(end, end, 1, OpType.FAIL, "write", "v", Map.of("error", "PERMISSION_DENIED: no")));
     }
 
-    private static Call lost(long begin, boolean allowed) {
-        return new Call(new Op(begin, begin, 1, OpType.INVOKE, "allow", allowed, Map.of()), null);
+    private static Operation lost(long begin, boolean allowed) {
+        return new Operation(new Op(begin, begin, 1, OpType.INVOKE, "allow", allowed, Map.of()), null);
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,16 +47,16 @@ class BankCheckerTest {
         caught("had not been compacted", OpBuilder.call("bank-read-at", "", 5L, 2).refused(3, "COMPACTED: revision 5"));
     }
 
-    private void caught(String problem, Call... calls) {
+    private void caught(String problem, Operation... calls) {
         assertThat(checker.check(List.of(calls)).problems()).anyMatch(found -> found.contains(problem));
     }
 
-    private static Call read(long begin, long revision, Long... balances) {
+    private static Operation read(long begin, long revision, Long... balances) {
         return OpBuilder.call("bank-read", "", null, begin)
                 .ok(begin + 1, List.of(balances), Map.of("revision", revision, "at", revision));
     }
 
-    private static Call readAt(long begin, long at, Long... balances) {
+    private static Operation readAt(long begin, long at, Long... balances) {
         return OpBuilder.call("bank-read-at", "", at, begin)
                 .ok(begin + 1, List.of(balances), Map.of("revision", at + 3, "at", at));
     }

@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,11 +26,11 @@ class ElectionCheckerTest {
                 .anyMatch(problem -> problem.contains("belongs to both"));
     }
 
-    private static List<String> check(Call... calls) {
+    private static List<String> check(Operation... calls) {
         return new ElectionChecker().check(List.of(calls)).problems();
     }
 
-    private static Call seen(long begin, Object... sights) {
+    private static Operation seen(long begin, Object... sights) {
         return OpBuilder.call("observation", "e", begin, begin).ok(begin + 1, List.of(sights));
     }
 

@@ -2,19 +2,19 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the exactly-once checker reports retried writes that are duplicated, lost or inconsistent. */
 class ExactlyOnceCheckerTest {
-    private static List<String> problems(List<Change> changes, Call... attempts) {
+    private static List<String> problems(List<Change> changes, Operation... attempts) {
         return new ExactlyOnceChecker()
                 .check(List.of(attempts), new Timeline(changes))
                 .problems();
     }
 
-    private static Call attempt(long begin, long revision) {
+    private static Operation attempt(long begin, long revision) {
         return RegisterOps.ok(begin, begin + 1, "once", "v", null, revision);
     }
 

@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -72,7 +72,7 @@ class FencingCheckerTest {
                 .anyMatch(problem -> problem.contains("lease had expired or been revoked"));
     }
 
-    private static List<String> check(Timeline timeline, Call... calls) {
+    private static List<String> check(Timeline timeline, Operation... calls) {
         return new FencingChecker().check(List.of(calls), timeline).problems();
     }
 

@@ -2,26 +2,26 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the lease checker reports leases that expire early, late or never. */
 class LeaseCheckerTest {
-    private static List<String> problems(Call... calls) {
+    private static List<String> problems(Operation... calls) {
         return new LeaseChecker(Duration.ofMillis(500)).check(List.of(calls)).problems();
     }
 
-    private static Call grant(long begin, long ttlMs) {
+    private static Operation grant(long begin, long ttlMs) {
         return RegisterOps.ok(begin, begin + 10, "lease-grant", ttlMs, ttlMs, 1);
     }
 
-    private static Call keepAlive(long begin, long ttlMs) {
+    private static Operation keepAlive(long begin, long ttlMs) {
         return RegisterOps.ok(begin, begin + 10, "lease-keepalive", null, ttlMs, 1);
     }
 
-    private static Call gone(long at) {
+    private static Operation gone(long at) {
         return RegisterOps.ok(at - 1, at, "lease-gone", null, null, 1);
     }
 
@@ -67,7 +67,7 @@ class LeaseCheckerTest {
 
     @Test
     void aLeaseMayExpireLateAfterAnOutage() {
-        Call served = RegisterOps.ok(15_000, 15_010, "put", null, null, 2);
+        Operation served = RegisterOps.ok(15_000, 15_010, "put", null, null, 2);
 
         assertThat(problems(grant(0, 1_000), gone(21_000))).isEmpty();
         assertThat(problems(grant(0, 1_000), served, gone(18_000)))

@@ -10,7 +10,7 @@ import static dev.store.jepsen.checker.RegisterOps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LinearizabilityCheckerTest {
     private final LinearizabilityChecker checker = new LinearizabilityChecker(Duration.ofSeconds(20));
 
-    private Verdict.Status status(Call... calls) {
+    private Verdict.Status status(Operation... calls) {
         return checker.check(List.of(calls)).status();
     }
 
@@ -105,7 +105,7 @@ class LinearizabilityCheckerTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void longHistoriesOfARealRegisterPassAndWithOneStaleReadFail(long seed) {
-        List<Call> calls = simulate(new Random(seed), 8, 1_000);
+        List<Operation> calls = simulate(new Random(seed), 8, 1_000);
 
         assertThat(checker.check(calls).status()).as("seed %d", seed).isEqualTo(Verdict.Status.VALID);
 
@@ -117,7 +117,7 @@ class LinearizabilityCheckerTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void aLongHistoryIsShrunkToTheViolation(long seed) {
-        List<Call> calls = simulate(new Random(seed), 8, 300);
+        List<Operation> calls = simulate(new Random(seed), 8, 300);
         int before = calls.size();
         calls.add(write(1_000_000, 1_000_001, "older", 1));
         calls.add(read(1_000_002, 1_000_003, "older", 1));
@@ -137,7 +137,7 @@ class LinearizabilityCheckerTest {
     @Test
     void shrinkingKeepsAWriteThatMayHaveBeenObserved() {
         RegisterModel register = new RegisterModel();
-        Call written = write(0, 1, "a", 1);
+        Operation written = write(0, 1, "a", 1);
 
         assertThat(register.isRemovable(written, List.of(read(2, 3, "a", 1)))).isFalse();
         assertThat(register.isRemovable(written, List.of(cas(2, 3, "a", "b", 1))))
@@ -153,8 +153,8 @@ class LinearizabilityCheckerTest {
      * Generates a linearizable history: processes run in random order on a correct register, and each operation takes
      * effect between its invocation and its completion.
      */
-    private static List<Call> simulate(Random random, int processes, int operations) {
-        List<Call> calls = new ArrayList<>();
+    private static List<Operation> simulate(Random random, int processes, int operations) {
+        List<Operation> calls = new ArrayList<>();
         long[] begin = new long[processes];
         boolean[] open = new boolean[processes];
         boolean[] done = new boolean[processes];
@@ -192,8 +192,8 @@ class LinearizabilityCheckerTest {
     }
 
     /** Generates many concurrent writes, and a read that no order of them explains. */
-    private static List<Call> hard(Random random) {
-        List<Call> calls = new ArrayList<>();
+    private static List<Operation> hard(Random random) {
+        List<Operation> calls = new ArrayList<>();
         for (int i = 0; i < 18; i++) {
             calls.add(write(i, 1_000 + i, "v" + random.nextInt(1_000_000), 1));
         }

@@ -2,8 +2,8 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.Keyword;
+import dev.store.jepsen.history.Operation;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -121,15 +121,15 @@ class ListAppendCheckerTest {
         caught("with real time", txn(0, 1, append("x", 1)), txn(2, 3, read("x")), txn(4, 5, read("x", 1)));
     }
 
-    private void good(Call... calls) {
+    private void good(Operation... calls) {
         assertThat(checker.check(List.of(calls)).problems()).isEmpty();
     }
 
-    private void caught(String problem, Call... calls) {
+    private void caught(String problem, Operation... calls) {
         assertThat(checker.check(List.of(calls)).problems()).anyMatch(found -> found.contains(problem));
     }
 
-    private static Call txn(long begin, long end, Object... mops) {
+    private static Operation txn(long begin, long end, Object... mops) {
         return OpBuilder.call("txn", "", List.of(mops), begin).ok(end, List.of(mops));
     }
 

@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ class LockRetentionCheckerTest {
 
     @Test
     void livingOwnerWhoLosesItsLockWhileWritesGoOnIsCaught() {
-        List<Call> calls = writes(0, 20 * SECOND);
+        List<Operation> calls = writes(0, 20 * SECOND);
         calls.add(lost(20 * SECOND));
 
         assertThat(problems(calls)).singleElement().asString().contains("although writes kept succeeding");
@@ -42,7 +42,7 @@ class LockRetentionCheckerTest {
 
     @Test
     void livingOwnerMayLoseItsLockInALongOutage() {
-        List<Call> calls = writes(0, 12 * SECOND);
+        List<Operation> calls = writes(0, 12 * SECOND);
         calls.addAll(writes(18 * SECOND, 20 * SECOND));
         calls.add(lost(20 * SECOND));
 
@@ -51,7 +51,7 @@ class LockRetentionCheckerTest {
 
     @Test
     void livingOwnerMayLoseItsLockWhileOthersCannotWrite() {
-        List<Call> calls = writes(0, 20 * SECOND);
+        List<Operation> calls = writes(0, 20 * SECOND);
         calls.add(OpBuilder.call("add", "", 99L, 12 * SECOND).unknown(17 * SECOND));
         calls.add(lost(20 * SECOND));
 
@@ -60,38 +60,38 @@ class LockRetentionCheckerTest {
 
     @Test
     void livingOwnerMayLoseItsLockInARestore() {
-        List<Call> calls = writes(0, 20 * SECOND);
+        List<Operation> calls = writes(0, 20 * SECOND);
         calls.add(lost(20 * SECOND));
         calls.add(RestoresTest.restore(15 * SECOND, 16 * SECOND, 17 * SECOND));
 
         assertThat(problems(calls)).isEmpty();
     }
 
-    private static List<String> problems(Call... calls) {
+    private static List<String> problems(Operation... calls) {
         return problems(List.of(calls));
     }
 
-    private static List<String> problems(List<Call> calls) {
+    private static List<String> problems(List<Operation> calls) {
         return LockRetentionChecker.check(calls).problems();
     }
 
-    private static List<Call> writes(long from, long until) {
-        List<Call> writes = new ArrayList<>();
+    private static List<Operation> writes(long from, long until) {
+        List<Operation> writes = new ArrayList<>();
         for (long at = from; at < until; at += SECOND) {
             writes.add(OpBuilder.call("add", "", at, at).ok(at + 1, at));
         }
         return writes;
     }
 
-    private static Call lock(long begin, long end, long token) {
+    private static Operation lock(long begin, long end, long token) {
         return OpBuilder.call("lock", "l", "owner", begin).ok(end, token, Map.of("token", token));
     }
 
-    private static Call verify(long begin, long token, boolean holds) {
+    private static Operation verify(long begin, long token, boolean holds) {
         return OpBuilder.call("verify", "l", token, begin).ok(begin + 1, holds);
     }
 
-    private static Call lost(long begin) {
+    private static Operation lost(long begin) {
         return OpBuilder.call("lost-lock", "l", 1L, begin).ok(begin + 1, 1L);
     }
 }

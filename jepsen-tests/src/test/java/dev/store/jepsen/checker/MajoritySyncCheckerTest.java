@@ -3,7 +3,7 @@ package dev.store.jepsen.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.history.History;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the checker which requires that a majority has synced each acknowledged write. */
 class MajoritySyncCheckerTest {
-    private final Recorder recorder = new Recorder();
-    private final Recorder.Worker worker = recorder.worker();
+    private final HistoryRecorder recorder = new HistoryRecorder();
+    private final HistoryRecorder.Worker worker = recorder.worker();
 
     @Test
     void writesThatAMajorityHadSyncedAreValid() {

@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -54,31 +54,31 @@ class MutualExclusionCheckerTest {
         caught(1, "2 holders at once", renewed(0, 1, 5), renewed(60_000, 60_001, 6), told(70_000, 5));
     }
 
-    private static void good(int permits, Call... calls) {
+    private static void good(int permits, Operation... calls) {
         assertThat(new MutualExclusionChecker(permits).check(List.of(calls)).problems()).isEmpty();
     }
 
-    private static void caught(int permits, String problem, Call... calls) {
+    private static void caught(int permits, String problem, Operation... calls) {
         assertThat(new MutualExclusionChecker(permits).check(List.of(calls)).problems())
                 .anyMatch(found -> found.contains(problem));
     }
 
     /** A lock grant with a lease of one second, which was requested at {@code leaseSentMs}. */
-    private static Call lock(long begin, long end, long token, long leaseSentMs) {
+    private static Operation lock(long begin, long end, long token, long leaseSentMs) {
         return OpBuilder.call("lock", "l", "owner", begin)
                 .with(Map.of("lease-sent", leaseSentMs * MS, "ttl", 1_000L))
                 .ok(end, token, Map.of("token", token));
     }
 
-    private static Call renewed(long begin, long end, long token) {
+    private static Operation renewed(long begin, long end, long token) {
         return OpBuilder.call("lock", "l", "owner", begin).ok(end, token, Map.of("token", token));
     }
 
-    private static Call told(long begin, long token) {
+    private static Operation told(long begin, long token) {
         return OpBuilder.call("lost-lock", "l", token, begin).ok(begin, token);
     }
 
-    private static Call unlock(long begin, long token) {
+    private static Operation unlock(long begin, long token) {
         return OpBuilder.call("unlock", "l", token, begin).ok(begin + 1, null);
     }
 }

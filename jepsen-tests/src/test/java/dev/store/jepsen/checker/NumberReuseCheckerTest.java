@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -56,27 +56,27 @@ class NumberReuseCheckerTest {
         good(lock("l", 0, 1, 7), lock("m", 2, 3, 7), publish("e", "x", 4, 5, 1), publish("f", "y", 6, 7, 1));
     }
 
-    private static void good(Call... calls) {
+    private static void good(Operation... calls) {
         assertThat(NumberReuseChecker.check(List.of(calls)).problems()).isEmpty();
     }
 
-    private static void caught(String problem, Call... calls) {
+    private static void caught(String problem, Operation... calls) {
         assertThat(NumberReuseChecker.check(List.of(calls)).problems()).anyMatch(found -> found.contains(problem));
     }
 
-    private static Call add(String element, long begin, long end, long revision) {
+    private static Operation add(String element, long begin, long end, long revision) {
         return OpBuilder.call("add", "", element, begin).ok(end, element, Map.of("revision", revision));
     }
 
-    private static Call lock(String name, long begin, long end, long token) {
+    private static Operation lock(String name, long begin, long end, long token) {
         return OpBuilder.call("lock", name, "owner", begin).ok(end, token, Map.of("token", token));
     }
 
-    private static Call publish(String entry, String content, long begin, long end, long version) {
+    private static Operation publish(String entry, String content, long begin, long end, long version) {
         return OpBuilder.call("publish", entry, content, begin).ok(end, null, Map.of("version", version));
     }
 
-    private static Call saw(String f, String key, long number, String meaning) {
+    private static Operation saw(String f, String key, long number, String meaning) {
         return OpBuilder.call(f, key, List.of(List.of(number, meaning)), 100).ok(101, null);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.Op;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,26 +19,26 @@ record OpBuilder(String f, String key, @Nullable Object argument, long begin, Ma
         return new OpBuilder(f, key, argument, begin, more);
     }
 
-    Call ok(long end, @Nullable Object response, Map<String, Object> answered) {
+    Operation ok(long end, @Nullable Object response, Map<String, Object> answered) {
         return done(end, OpType.OK, response, answered);
     }
 
-    Call ok(long end, @Nullable Object response) {
+    Operation ok(long end, @Nullable Object response) {
         return ok(end, response, Map.of());
     }
 
-    Call refused(long end, String error) {
+    Operation refused(long end, String error) {
         return done(end, OpType.FAIL, argument, Map.of("error", error));
     }
 
-    Call unknown(long end) {
+    Operation unknown(long end) {
         return done(end, OpType.INFO, argument, Map.of("error", "CONNECTION_LOST"));
     }
 
-    private Call done(long end, OpType type, @Nullable Object value, Map<String, Object> answered) {
+    private Operation done(long end, OpType type, @Nullable Object value, Map<String, Object> answered) {
         Map<String, Object> all = new java.util.HashMap<>(facts);
         all.put("key", key);
-        return new Call(
+        return new Operation(
                 new Op(begin, begin * 1_000_000, begin, OpType.INVOKE, f, argument, all),
                 new Op(end, end * 1_000_000, begin, type, f, value, answered));
     }

@@ -1,8 +1,8 @@
 package dev.store.jepsen.checker;
 
-import dev.store.jepsen.history.Call;
 import dev.store.jepsen.history.Op;
 import dev.store.jepsen.history.OpType;
+import dev.store.jepsen.history.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,45 +17,45 @@ final class RegisterOps {
 
     private RegisterOps() {}
 
-    static Call ok(long begin, long end, String f, @Nullable Object argument, @Nullable Object response, long revision) {
+    static Operation ok(long begin, long end, String f, @Nullable Object argument, @Nullable Object response, long revision) {
         return call(begin, end, OpType.OK, f, argument, response, Map.of("revision", revision));
     }
 
-    static Call read(long begin, long end, @Nullable String response, long revision) {
+    static Operation read(long begin, long end, @Nullable String response, long revision) {
         return ok(begin, end, "read", null, response, revision);
     }
 
-    static Call write(long begin, long end, String value, long revision) {
+    static Operation write(long begin, long end, String value, long revision) {
         return ok(begin, end, "write", value, null, revision);
     }
 
-    static Call cas(long begin, long end, String from, String to, long revision) {
+    static Operation cas(long begin, long end, String from, String to, long revision) {
         return ok(begin, end, "cas", List.of(from, to), null, revision);
     }
 
-    static Call mismatch(long begin, long end, String from, String to, long revision) {
+    static Operation mismatch(long begin, long end, String from, String to, long revision) {
         Map<String, Object> facts = Map.of("revision", revision, "error", RegisterModel.MISMATCH);
         return call(begin, end, OpType.FAIL, "cas", List.of(from, to), null, facts);
     }
 
-    static Call refused(long begin, long end, String value) {
+    static Operation refused(long begin, long end, String value) {
         return call(begin, end, OpType.FAIL, "write", value, null, Map.of("error", "NO_LEADER"));
     }
 
-    static Call unknown(long begin, String value) {
+    static Operation unknown(long begin, String value) {
         return call(begin, NEVER, OpType.INFO, "write", value, null, Map.of());
     }
 
-    static Call on(String key, Call call) {
+    static Operation on(String key, Operation call) {
         Map<String, Object> extra = new HashMap<>(call.begin().extra());
         extra.put("key", key);
         Op begin = call.begin();
-        return new Call(
+        return new Operation(
                 new Op(begin.index(), begin.time(), begin.process(), begin.type(), begin.f(), begin.value(), extra),
                 call.end());
     }
 
-    private static Call call(
+    private static Operation call(
             long begin,
             long end,
             OpType type,
@@ -64,7 +64,7 @@ final class RegisterOps {
             @Nullable Object response,
             Map<String, Object> facts) {
         Op invocation = new Op(begin, ms(begin), begin, OpType.INVOKE, f, argument, Map.of("key", "k"));
-        return new Call(invocation, end == NEVER ? null : new Op(end, ms(end), begin, type, f, response, facts));
+        return new Operation(invocation, end == NEVER ? null : new Op(end, ms(end), begin, type, f, response, facts));
     }
 
     private static long ms(long place) {

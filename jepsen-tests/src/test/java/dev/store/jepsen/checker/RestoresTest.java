@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,29 +46,29 @@ class RestoresTest {
 
     @Test
     void historyWithoutARestoreIsOneIncarnation() {
-        List<Call> calls = List.of(add(1, 1, 2), read(3, 4, 1L));
+        List<Operation> calls = List.of(add(1, 1, 2), read(3, 4, 1L));
 
         assertThat(Restores.of(calls).incarnations(calls, "read-set")).containsExactly(calls);
     }
 
-    static Call restore(long saving, long restored, long end) {
+    static Operation restore(long saving, long restored, long end) {
         return OpBuilder.call(Restores.CALL, "", null, saving)
                 .ok(end, null, Map.of(Restores.SAVING, saving * MS, Restores.RESTORED, restored * MS));
     }
 
-    private static List<String> problems(Call... calls) {
-        List<Call> all = new ArrayList<>(List.of(calls));
+    private static List<String> problems(Operation... calls) {
+        List<Operation> all = new ArrayList<>(List.of(calls));
         all.add(restore(10, 20, 25));
         return Restores.of(all).incarnations(all, "read-set").stream()
                 .flatMap(incarnation -> new SetFullChecker().check(incarnation).problems().stream())
                 .toList();
     }
 
-    private static Call add(long element, long begin, long end) {
+    private static Operation add(long element, long begin, long end) {
         return OpBuilder.call("add", "", element, begin).ok(end, element);
     }
 
-    private static Call read(long begin, long end, Long... elements) {
+    private static Operation read(long begin, long end, Long... elements) {
         return OpBuilder.call("read-set", "", null, begin).ok(end, List.of(elements));
     }
 }

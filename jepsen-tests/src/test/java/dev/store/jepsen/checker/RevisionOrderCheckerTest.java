@@ -9,7 +9,7 @@ import static dev.store.jepsen.checker.RegisterOps.unknown;
 import static dev.store.jepsen.checker.RegisterOps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,9 +18,9 @@ class RevisionOrderCheckerTest {
     private static final Timeline TIMELINE = new Timeline(List.of(
             new Change(2, "k", "a"), new Change(3, "other", "x"), new Change(4, "k", "b"), new Change(5, "k", "c")));
 
-    private static final Call OTHER = RegisterOps.on("other", write(2, 3, "x", 3));
+    private static final Operation OTHER = RegisterOps.on("other", write(2, 3, "x", 3));
 
-    private static Verdict check(Call... calls) {
+    private static Verdict check(Operation... calls) {
         return new RevisionOrderChecker().check(List.of(calls), TIMELINE);
     }
 

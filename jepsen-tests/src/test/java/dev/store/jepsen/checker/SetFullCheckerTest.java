@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +50,7 @@ class SetFullCheckerTest {
         caught("a duplicate element", add(1, 0).ok(1, 1L), read(2, 3, 1L, 1L));
     }
 
-    private void caught(String problem, Call... calls) {
+    private void caught(String problem, Operation... calls) {
         assertThat(checker.check(List.of(calls)).problems()).anyMatch(found -> found.contains(problem));
     }
 
@@ -58,7 +58,7 @@ class SetFullCheckerTest {
         return OpBuilder.call("add", "", element, begin);
     }
 
-    private static Call read(long begin, long end, Long... elements) {
+    private static Operation read(long begin, long end, Long... elements) {
         return OpBuilder.call("read-set", "", null, begin).ok(end, List.of(elements));
     }
 }

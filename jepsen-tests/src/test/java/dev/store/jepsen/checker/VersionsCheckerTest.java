@@ -2,7 +2,7 @@ package dev.store.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +51,8 @@ class VersionsCheckerTest {
         assertThat(check(subscription(sights))).anyMatch(found -> found.contains(problem));
     }
 
-    private static List<String> check(Call subscription) {
-        List<Call> calls = new ArrayList<>(List.of(
+    private static List<String> check(Operation subscription) {
+        List<Operation> calls = new ArrayList<>(List.of(
                 OpBuilder.call("publish", "e", "a", 0).ok(1, null, Map.of("version", 1L)),
                 OpBuilder.call("publish", "e", "b", 2).ok(3, null, Map.of("version", 2L)),
                 OpBuilder.call("roll-back", "e", 1L, 4).ok(5, null, Map.of("version", 3L))));
@@ -60,7 +60,7 @@ class VersionsCheckerTest {
         return new VersionsChecker().check(calls).problems();
     }
 
-    private static Call subscription(Object... sights) {
+    private static Operation subscription(Object... sights) {
         return OpBuilder.call("subscription", "e", 0L, 8).ok(9, List.of(sights));
     }
 

@@ -14,7 +14,7 @@ import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.MemberHashes;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StoreCommand;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.workload.KvProcess;
 import dev.store.jepsen.workload.LeaseProcess;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ class BackupIT {
         for (int i = 0; i < 50; i++) {
             process.writeUntilAcknowledged(cluster.leader(), "backup/" + i % 20, "value " + i);
         }
-        LeaseProcess owner = new LeaseProcess(new Recorder(), "backup/leased");
+        LeaseProcess owner = new LeaseProcess(new HistoryRecorder(), "backup/leased");
         owner.grant(cluster.leader(), LEASE_MS);
         long revision = ThreeProcessesIT.revision(cluster);
         Path file = folder.resolve("backup.store");

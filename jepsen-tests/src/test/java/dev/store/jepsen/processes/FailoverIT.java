@@ -6,9 +6,9 @@ import dev.store.jepsen.checker.RevisionOrderChecker;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Call;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.history.OpType;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.Operation;
 import dev.store.jepsen.workload.RegisterTraffic;
 import dev.store.jepsen.workload.WatchProcess;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class FailoverIT {
     private static final Duration WAIT = Await.TIMEOUT;
 
-    private final Recorder recorder = SharedCluster.newRecorder();
+    private final HistoryRecorder recorder = SharedCluster.newRecorder();
 
     @Test
     void aLeaderThatIsAskedToStopHandsOverFirst(Cluster cluster) {
@@ -61,7 +61,7 @@ class FailoverIT {
             change.run();
             awaitWrites(cluster, prefix, 50);
         }
-        List<Call> writes = recorder.history().calls("write").stream()
+        List<Operation> writes = recorder.history().calls("write").stream()
                 .filter(call -> call.outcome() == OpType.OK)
                 .sorted(java.util.Comparator.comparingLong(FailoverIT::end))
                 .toList();
@@ -89,7 +89,7 @@ class FailoverIT {
         }
     }
 
-    private static long end(Call call) {
+    private static long end(Operation call) {
         return call.end() == null ? Long.MAX_VALUE : call.end().time();
     }
 }

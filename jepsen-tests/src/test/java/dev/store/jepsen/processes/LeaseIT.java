@@ -6,7 +6,7 @@ import dev.store.jepsen.checker.LeaseChecker;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.workload.LeaseProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ class LeaseIT {
     /** After a leader change, a lease can expire late by up to its TTL plus the election time; see lease.proto. */
     private static final Duration LATE = Duration.ofMinutes(1);
 
-    private final Recorder recorder = SharedCluster.newRecorder();
+    private final HistoryRecorder recorder = SharedCluster.newRecorder();
 
     @Test
     void aLeaseLivesItsTimeAndEndsWithItsKeys(Cluster cluster) {

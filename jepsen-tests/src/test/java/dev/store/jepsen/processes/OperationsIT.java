@@ -6,7 +6,7 @@ import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.MemberHashes;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.Nemesis;
 import dev.store.jepsen.run.Judge;
@@ -34,8 +34,8 @@ class OperationsIT {
     void programsLiveThroughMovesCopiesReplacementsAndARestore() {
         System.out.println("store.seed=" + seed);
         Random random = new Random(seed);
-        Recorder recorder = new Recorder();
-        Recorder.Worker worker = recorder.worker();
+        HistoryRecorder recorder = new HistoryRecorder();
+        HistoryRecorder.Worker worker = recorder.worker();
         worker.invoke("run", "", Map.of("key", WorkloadKind.APPLICATION.word()));
         worker.ok("", Map.of());
         Path failures = Path.of("target", "failures", "operations-" + seed);

@@ -10,8 +10,8 @@ import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.History;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.history.OpType;
-import dev.store.jepsen.history.Recorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.nemesis.Nemesis;
@@ -52,7 +52,7 @@ class RandomFaultsIT {
     void historiesUnderRandomKillsAndPausesKeepEveryPromise(Cluster cluster) {
         System.out.println("store.seed=" + seed);
         Random random = new Random(seed);
-        Recorder recorder = SharedCluster.newRecorder();
+        HistoryRecorder recorder = SharedCluster.newRecorder();
         String prefix = "random/" + seed + "/";
         long before = ThreeProcessesIT.revision(cluster);
         List<WatchProcess> watchers = watchers(cluster, prefix, before + 1, random);

@@ -4,7 +4,7 @@ import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.MemberHashes;
 import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -31,11 +31,11 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Para
     private static final Duration REST = Await.TIMEOUT;
 
     private static @Nullable Cluster cluster;
-    private static @Nullable Recorder recorder;
+    private static @Nullable HistoryRecorder recorder;
 
     /** Returns a recorder for the current test. Its history is saved if the test fails. */
-    static Recorder newRecorder() {
-        Recorder fresh = new Recorder();
+    static HistoryRecorder newRecorder() {
+        HistoryRecorder fresh = new HistoryRecorder();
         recorder = fresh;
         return fresh;
     }

@@ -9,7 +9,7 @@ import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.History;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.workload.KvProcess;
 import dev.store.jepsen.workload.WatchProcess;
 import java.time.Duration;
@@ -26,7 +26,7 @@ class ThreeProcessesIT {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration WAIT = Await.TIMEOUT;
 
-    private final Recorder recorder = SharedCluster.newRecorder();
+    private final HistoryRecorder recorder = SharedCluster.newRecorder();
     private final KvProcess process = new KvProcess(recorder, CALL);
 
     @Test
@@ -180,7 +180,7 @@ class ThreeProcessesIT {
     }
 
     static long revision(Cluster cluster) {
-        KvProcess reader = new KvProcess(new Recorder(), CALL);
+        KvProcess reader = new KvProcess(new HistoryRecorder(), CALL);
         return reader.read(cluster.leader(), "no-such-key").orElseThrow();
     }
 }

@@ -3,23 +3,23 @@ package dev.store.jepsen.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.history.History;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the HTML report of a run. */
 class PageTest {
-    private final Recorder recorder = new Recorder();
+    private final HistoryRecorder recorder = new HistoryRecorder();
 
     @Test
     void aPageTellsTheVerdictTheFaultsAndTheOperationsOfAViolation() {
-        Recorder.Worker client = recorder.worker();
+        HistoryRecorder.Worker client = recorder.worker();
         client.invoke("write", "<1>", Map.of("key", "k"));
         client.ok(null, Map.of("revision", 2L));
         client.invoke("read", null, Map.of("key", "k"));
         client.ok("2", Map.of("revision", 2L));
-        Recorder.Worker nemesis = recorder.worker();
+        HistoryRecorder.Worker nemesis = recorder.worker();
         nemesis.invoke("nemesis-kill-leader", null, Map.of());
         nemesis.ok(null, Map.of("proof", "gone"));
         History history = recorder.history();
@@ -51,7 +51,7 @@ class PageTest {
 
     @Test
     void figuresCountTrafficOnly() {
-        Recorder.Worker client = recorder.worker();
+        HistoryRecorder.Worker client = recorder.worker();
         client.invoke("run", "register", Map.of());
         client.ok(null, Map.of());
         client.invoke("add", 1L, Map.of());

@@ -8,7 +8,7 @@ import dev.store.jepsen.checker.HistoryValues;
 import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.checker.WatchMessage;
 import dev.store.jepsen.history.History;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the checkers of each workload are applied to a history, including a saved one. */
 class JudgeTest {
-    private final Recorder recorder = new Recorder();
-    private final Recorder.Worker worker = recorder.worker();
+    private final HistoryRecorder recorder = new HistoryRecorder();
+    private final HistoryRecorder.Worker worker = recorder.worker();
 
     @Test
     void aHistoryThatWasKeptIsJudgedAsItWasBefore(@TempDir Path folder) {
@@ -78,8 +78,8 @@ class JudgeTest {
     @Test
     void everyWorkloadHasAJudge() {
         for (WorkloadKind kind : WorkloadKind.values()) {
-            Recorder fresh = new Recorder();
-            Recorder.Worker one = fresh.worker();
+            HistoryRecorder fresh = new HistoryRecorder();
+            HistoryRecorder.Worker one = fresh.worker();
             one.invoke("run", "", Map.of("key", kind.word()));
             one.ok("", Map.of());
             one.invoke("timeline", null, Map.of());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.history.Recorder;
+import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.FaultGroup;
 import java.time.Duration;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ class LaneIT {
             Set<Thread> before = proxies();
             Set<Thread> seen = new HashSet<>();
             for (WorkloadKind kind : WorkloadKind.values()) {
-                Lane lane = new Lane(new Cell(kind, FaultGroup.NONE, 1, 1, 1), cluster, new Recorder(), new Random(1));
+                Lane lane = new Lane(new Cell(kind, FaultGroup.NONE, 1, 1, 1), cluster, new HistoryRecorder(), new Random(1));
                 seen.addAll(proxies());
 
                 lane.close();

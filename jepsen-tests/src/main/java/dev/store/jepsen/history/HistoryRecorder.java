@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  * Records a history during a run. Thread-safe. Events are in real-time order, because an invocation is recorded before
  * the request is sent, and a completion after the response has arrived.
  */
-public final class Recorder {
+public final class HistoryRecorder {
     private final List<Op> ops = new ArrayList<>();
-    private final List<Recorder> parts = new CopyOnWriteArrayList<>();
+    private final List<HistoryRecorder> children = new CopyOnWriteArrayList<>();
     private final long startNanos;
     private final AtomicLong nextProcess;
 
     /** Starts an empty history. */
-    public Recorder() {
+    public HistoryRecorder() {
         this(System.nanoTime(), new AtomicLong());
     }
 
-    private Recorder(long startNanos, AtomicLong nextProcess) {
+    private HistoryRecorder(long startNanos, AtomicLong nextProcess) {
         this.startNanos = startNanos;
         this.nextProcess = nextProcess;
     }
 
     /** Creates a child history with the same clock. It gets its own events and all later events of this recorder. */
-    public Recorder part() {
-        Recorder part = new Recorder(startNanos, nextProcess);
-        parts.add(part);
-        return part;
+    public HistoryRecorder child() {
+        HistoryRecorder child = new HistoryRecorder(startNanos, nextProcess);
+        children.add(child);
+        return child;
     }
 
     /** Creates a logical process, for use by one thread. */
@@ -59,23 +59,23 @@ public final class Recorder {
     }
 
     private void add(long process, OpType type, String f, @Nullable Object value, Map<String, Object> extra) {
-        keep(process, type, f, value, extra);
-        parts.forEach(part -> part.keep(process, type, f, value, extra));
+        append(process, type, f, value, extra);
+        children.forEach(child -> child.append(process, type, f, value, extra));
     }
 
-    private synchronized void keep(
+    private synchronized void append(
             long process, OpType type, String f, @Nullable Object value, Map<String, Object> extra) {
         ops.add(new Op(ops.size(), System.nanoTime() - startNanos, process, type, f, value, extra));
     }
 
     /** Records the operations of one thread. As in Jepsen, it takes a new process number after an unknown outcome. */
     public static final class Worker {
-        private final Recorder recorder;
+        private final HistoryRecorder recorder;
         private long process;
         private String f = "";
         private @Nullable Object argument;
 
-        private Worker(Recorder recorder, long process) {
+        private Worker(HistoryRecorder recorder, long process) {
             this.recorder = recorder;
             this.process = process;
         }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param begin the invocation
  * @param end the completion, or null if none was recorded, in which case the outcome is unknown
  */
-public record Call(Op begin, @Nullable Op end) {
+public record Operation(Op begin, @Nullable Op end) {
     /** OK, FAIL, or INFO if the outcome is unknown. */
     public OpType outcome() {
         return end == null ? OpType.INFO : end.type();
@@ -31,18 +31,18 @@ public record Call(Op begin, @Nullable Op end) {
     }
 
     /** The value of the completion, or null. */
-    public @Nullable Object answer() {
+    public @Nullable Object result() {
         return end == null ? null : end.value();
     }
 
     /** The additional fields of the completion. */
-    public Map<String, Object> facts() {
+    public Map<String, Object> fields() {
         return end == null ? Map.of() : end.extra();
     }
 
     /** The value of a numeric field of the completion, or -1. */
-    public long number(String fact) {
-        return facts().get(fact) instanceof Long number ? number : -1;
+    public long number(String field) {
+        return fields().get(field) instanceof Long number ? number : -1;
     }
 
     /**
@@ -58,7 +58,7 @@ public record Call(Op begin, @Nullable Op end) {
                 "#" + begin.index() + " process " + begin.process() + " " + begin.f() + " " + Edn.write(argument());
         return end == null
                 ? what + " -> ?"
-                : what + " -> " + end.type().word() + " " + Edn.write(answer()) + " "
-                        + Edn.write(new java.util.TreeMap<>(facts())) + " #" + end.index();
+                : what + " -> " + end.type().word() + " " + Edn.write(result()) + " "
+                        + Edn.write(new java.util.TreeMap<>(fields())) + " #" + end.index();
     }
 }
