@@ -51,7 +51,7 @@ final class CampaignCommand implements Callable<Integer> {
         CampaignPlan plan = resume == null ? plan() : resumed(resume);
         Path directory = resume == null
                 ? options.directory("campaign-" + plan.workload().word() + "-"
-                        + plan.faults().word())
+                        + plan.faults().cliName())
                 : resume;
         if (resume == null) {
             plan.keep(directory);
@@ -100,7 +100,7 @@ final class CampaignCommand implements Callable<Integer> {
     private CampaignPlan resumed(Path directory) {
         CampaignPlan plan = CampaignPlan.of(directory);
         Plans.same("--workload", workload, plan.workload().word());
-        Plans.same("--fault", fault, plan.faults().word());
+        Plans.same("--fault", fault, plan.faults().cliName());
         Plans.same("--bites", bites, plan.bites());
         Plans.same("--time", seconds, plan.seconds());
         options.requireSame(plan.nodes(), plan.seed(), plan.loopback());

@@ -120,8 +120,8 @@ final class MatrixCommand implements Callable<Integer> {
                 if (!pattern.matcher(pair.toString()).matches()) {
                     continue;
                 }
-                if (!faults.obstacle().isEmpty() && faults != FaultGroup.ALL) {
-                    System.out.println(pair + " is skipped: " + faults.obstacle());
+                if (!faults.unavailableReason().isEmpty() && faults != FaultGroup.ALL) {
+                    System.out.println(pair + " is skipped: " + faults.unavailableReason());
                     continue;
                 }
                 cells.add(options.cell(pair.workload(), faults, time, seed + i));

@@ -100,16 +100,16 @@ final class RunOptions {
     static void requirePossible(WorkloadKind workload, FaultGroup faults) {
         if (!workload.suits(faults)) {
             throw new IllegalArgumentException(
-                    "--fault: " + faults.word() + " (expected: another fault; the history of " + workload.word()
+                    "--fault: " + faults.cliName() + " (expected: another fault; the history of " + workload.word()
                             + " cannot be checked under this one, only those of set and application can)");
         }
-        String obstacle = faults.obstacle();
+        String obstacle = faults.unavailableReason();
         if (obstacle.isEmpty()) {
             return;
         }
         if (faults != FaultGroup.ALL || faults.faults().isEmpty()) {
             throw new IllegalArgumentException(
-                    "--fault: " + faults.word() + " is not available on this machine: " + obstacle);
+                    "--fault: " + faults.cliName() + " is not available on this machine: " + obstacle);
         }
         System.out.println("skipping some faults: " + obstacle);
     }

@@ -17,31 +17,31 @@ final class CombinedFaults {
 
     private CombinedFaults() {}
 
-    static String two(Scene scene) {
+    static String two(FaultContext scene) {
         return overlap(scene, 2);
     }
 
-    static String three(Scene scene) {
+    static String three(FaultContext scene) {
         return overlap(scene, 3);
     }
 
     /** Starts random disruptions one by one, keeps them all active for a while, and stops them in random order. */
-    private static String overlap(Scene scene, int count) {
-        List<Disruption> all = new ArrayList<>(List.of(Disruption.values()));
+    private static String overlap(FaultContext scene, int count) {
+        List<OverlappingFault> all = new ArrayList<>(List.of(OverlappingFault.values()));
         Collections.shuffle(all, scene.random());
-        List<Disruption.Started> started = new ArrayList<>();
+        List<OverlappingFault.Started> started = new ArrayList<>();
         try {
-            for (Disruption next : all.subList(0, count).stream().sorted().toList()) {
+            for (OverlappingFault next : all.subList(0, count).stream().sorted().toList()) {
                 started.add(next.start(scene, scene.anyNode()));
-                scene.last(0, 1_000);
+                scene.sleepBetween(0, 1_000);
             }
-            scene.last(1_000, 3_000);
-            return started.stream().map(Disruption.Started::description).collect(Collectors.joining(", while "));
+            scene.sleepBetween(1_000, 3_000);
+            return started.stream().map(OverlappingFault.Started::description).collect(Collectors.joining(", while "));
         } finally {
             Collections.shuffle(started, scene.random());
-            for (Disruption.Started each : started) {
+            for (OverlappingFault.Started each : started) {
                 each.end().run();
-                scene.last(0, 1_000);
+                scene.sleepBetween(0, 1_000);
             }
         }
     }
@@ -51,14 +51,14 @@ final class CombinedFaults {
      * its other connection is reset, so the leader sends them twice. Then both lose power, and the others form a majority
      * without the old leader. A write that was acknowledged during the stall is lost at that point.
      */
-    static String resendToStalledDisk(Scene scene) {
+    static String resendToStalledDisk(FaultContext scene) {
         Node leader = scene.cluster().leader();
         List<Node> followers = scene.shuffled();
         followers.remove(leader);
         Node stalled = followers.get(0);
         List<Node> absent = followers.subList(1, 1 + followers.size() / 2);
         absent.forEach(Node::kill);
-        scene.last(300, 800);
+        scene.sleepBetween(300, 800);
         long delayed = stalled.shim().delayed();
         int resets = stallAndReset(scene, stalled);
         List.of(leader, stalled).parallelStream().forEach(Node::kill);
@@ -66,31 +66,31 @@ final class CombinedFaults {
         String power = leader.losePower() + "; " + stalled.losePower();
         stalled.start();
         absent.forEach(Node::start);
-        String successor = scene.anotherLeads(leader);
+        String successor = scene.awaitNewLeader(leader);
         leader.start();
         if (resets == 0 || stalled.shim().delayed() == delayed) {
             throw new IneffectiveFaultException("no connection to " + stalled + " was reset while its disk stalled");
         }
         return resets + " connections to " + stalled.name() + " reset while its disk stalled and "
-                + ProcessHarm.names(absent) + " was down; it and " + leader.name() + " lost power (" + power + "), "
+                + ProcessFaults.names(absent) + " was down; it and " + leader.name() + " lost power (" + power + "), "
                 + successor;
     }
 
     /**
      * Stalls the disk, delays the connection that carries entries, and resets the others. Returns the number of resets.
      */
-    private static int stallAndReset(Scene scene, Node follower) {
+    private static int stallAndReset(FaultContext scene, Node follower) {
         int resets = 0;
         for (int i = 0; i < RESETS; i++) {
-            List<ProxiedConnection> active = follower.raftProxy().activeConnections(Scene.HEAL);
+            List<ProxiedConnection> active = follower.raftProxy().activeConnections(FaultContext.RECOVERY_TIMEOUT);
             active.stream().limit(1).forEach(entries -> entries.delay(IN_FLIGHT));
             follower.shim().slowSyncs(STALL);
-            scene.last(50, 200);
+            scene.sleepBetween(50, 200);
             for (ProxiedConnection other : active.subList(Math.min(1, active.size()), active.size())) {
                 other.reset();
                 resets++;
             }
-            scene.last(1_000, 1_500);
+            scene.sleepBetween(1_000, 1_500);
         }
         return resets;
     }

@@ -73,9 +73,9 @@ public enum FaultGroup {
 
     /** The faults that this machine supports. {@link #ALL} may get a subset; any other group gets all or none. */
     public List<Fault> faults() {
-        Set<Need> missing = missing();
+        Set<Capability> missing = missing();
         return faults.stream()
-                .filter(fault -> fault.needs().stream().noneMatch(missing::contains))
+                .filter(fault -> fault.capabilities().stream().noneMatch(missing::contains))
                 .toList();
     }
 
@@ -91,36 +91,36 @@ public enum FaultGroup {
     }
 
     /** The capabilities that the cluster needs for these faults. */
-    public Set<Need> needs() {
+    public Set<Capability> capabilities() {
         return faults().stream()
-                .flatMap(fault -> fault.needs().stream())
-                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Need.class)));
+                .flatMap(fault -> fault.capabilities().stream())
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Capability.class)));
     }
 
     /** The reason why this machine cannot inject some of these faults, or an empty string if it can inject all. */
-    public String obstacle() {
-        return missing().stream().map(Need::obstacle).sorted().collect(Collectors.joining("; "));
+    public String unavailableReason() {
+        return missing().stream().map(Capability::unavailableReason).sorted().collect(Collectors.joining("; "));
     }
 
     /** The name on the command line. */
-    public String word() {
+    public String cliName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Parses a name. Throws IllegalArgumentException with the list of valid names. */
-    public static FaultGroup of(String word) {
+    public static FaultGroup of(String cliName) {
         return Arrays.stream(values())
-                .filter(group -> group.word().equals(word))
+                .filter(group -> group.cliName().equals(cliName))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("fault: " + word + " (expected: one of "
-                        + Arrays.stream(values()).map(FaultGroup::word).collect(Collectors.joining(", ")) + ")"));
+                .orElseThrow(() -> new IllegalArgumentException("fault: " + cliName + " (expected: one of "
+                        + Arrays.stream(values()).map(FaultGroup::cliName).collect(Collectors.joining(", ")) + ")"));
     }
 
-    private Set<Need> missing() {
+    private Set<Capability> missing() {
         return faults.stream()
-                .flatMap(fault -> fault.needs().stream())
+                .flatMap(fault -> fault.capabilities().stream())
                 .distinct()
-                .filter(need -> !need.obstacle().isEmpty())
-                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Need.class)));
+                .filter(need -> !need.unavailableReason().isEmpty())
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Capability.class)));
     }
 }

@@ -18,13 +18,13 @@ import java.util.Random;
  * separate process. Not thread-safe.
  */
 public final class Nemesis {
-    private final Scene scene;
+    private final FaultContext scene;
     private final HistoryRecorder.Worker worker;
     private final List<String> log = new ArrayList<>();
     private boolean mayStop;
 
     public Nemesis(Cluster cluster, HistoryRecorder recorder, Random random) {
-        this.scene = new Scene(cluster, random, new Moments(recorder::nanos));
+        this.scene = new FaultContext(cluster, random, new FaultTimes(recorder::nanos));
         this.worker = recorder.worker();
     }
 
@@ -39,33 +39,33 @@ public final class Nemesis {
      *
      * @throws HarnessException if a node exited although no fault explains it, or the cluster does not recover
      */
-    public void mend() {
+    public void restartExitedNodes() {
         for (Node node : scene.cluster().nodes()) {
-            if (node.isRunning() || node.name().equals(MemberHarm.FURTHER)) {
+            if (node.isRunning() || node.name().equals(MembershipFaults.EXTRA_NODE)) {
                 continue;
             }
             if (!mayStop) {
                 throw new HarnessException(node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
             }
-            log.add(node.name() + " had shut itself down: " + FileHarm.restart(scene.cluster(), node));
+            log.add(node.name() + " had shut itself down: " + CorruptionFaults.restart(scene.cluster(), node));
         }
-        scene.cluster().awaitReady(Scene.HEAL);
+        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
     }
 
     /** Injects one fault and waits until the cluster has recovered. */
-    public void strike(Fault fault) {
-        worker.invoke("nemesis-" + fault.word(), null, Map.of());
+    public void inject(Fault fault) {
+        worker.invoke("nemesis-" + fault.cliName(), null, Map.of());
         long start = System.nanoTime();
-        scene.moments().clear();
+        scene.times().clear();
         try {
-            mend();
+            restartExitedNodes();
             mayStop |= fault.mayStopNodes();
-            String proof = fault.harm().inflict(scene);
-            scene.cluster().awaitReady(Scene.HEAL);
-            Map<String, Object> facts = new HashMap<>(scene.moments().facts());
-            facts.put("proof", proof);
+            String evidence = fault.injector().inject(scene);
+            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+            Map<String, Object> facts = new HashMap<>(scene.times().fields());
+            facts.put("proof", evidence);
             worker.ok(null, facts);
-            log.add(fault.word() + ": " + proof + "; cluster recovered after "
+            log.add(fault.cliName() + ": " + evidence + "; cluster recovered after "
                     + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
         } catch (HarnessException e) {
             worker.info(String.valueOf(e.getMessage()), Map.of());

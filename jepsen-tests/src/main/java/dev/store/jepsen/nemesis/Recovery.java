@@ -17,21 +17,21 @@ public enum Recovery {
     /** The node started, but a file that it does not read at start-up is corrupted. */
     UNREADABLE("serves, but cannot read all that it has");
 
-    private final String words;
+    private final String phrase;
 
-    Recovery(String words) {
-        this.words = words;
+    Recovery(String phrase) {
+        this.phrase = phrase;
     }
 
     /** The phrase that identifies this result in the fault log. */
-    String words() {
-        return words;
+    String phrase() {
+        return phrase;
     }
 
     /** Parses a line of the fault log. Returns empty if the line does not describe a recovery. */
     public static Optional<Recovery> in(String line) {
         return Arrays.stream(values())
-                .filter(recovery -> line.contains(recovery.words))
+                .filter(recovery -> line.contains(recovery.phrase))
                 .findFirst();
     }
 }

@@ -13,7 +13,7 @@ final class WatchOutput {
     private WatchOutput() {}
 
     /** Whether the watch has been created. */
-    static boolean begun(List<String> lines) {
+    static boolean isCreated(List<String> lines) {
         return lines.stream().anyMatch(line -> document("created", line).isPresent());
     }
 
@@ -42,16 +42,16 @@ final class WatchOutput {
      * @throws HarnessException if an event is duplicated, out of order or missing, unless the watcher reported that the
      *     remaining events were compacted
      */
-    static String judge(String watcher, List<Long> written, List<String> lines) {
-        List<Long> told = revisions(lines);
-        for (int i = 1; i < told.size(); i++) {
-            if (told.get(i) <= told.get(i - 1)) {
-                throw new HarnessException(watcher + " received revision " + told.get(i) + " after " + told.get(i - 1));
+    static String check(String watcher, List<Long> written, List<String> lines) {
+        List<Long> received = revisions(lines);
+        for (int i = 1; i < received.size(); i++) {
+            if (received.get(i) <= received.get(i - 1)) {
+                throw new HarnessException(watcher + " received revision " + received.get(i) + " after " + received.get(i - 1));
             }
         }
-        long last = last(told);
+        long last = last(received);
         for (long revision : written) {
-            if (revision <= last && !told.contains(revision)) {
+            if (revision <= last && !received.contains(revision)) {
                 throw new HarnessException(watcher + " missed revision " + revision + ", but received " + last);
             }
         }

@@ -27,12 +27,12 @@ public record Cell(
 
     /** The name of the run's directory. */
     public String name() {
-        return workload.word() + "-" + faults.word() + "-" + seed;
+        return workload.word() + "-" + faults.cliName() + "-" + seed;
     }
 
     @Override
     public String toString() {
-        return "--workload " + workload.word() + " --fault " + faults.word() + " --time " + seconds + " --nodes "
+        return "--workload " + workload.word() + " --fault " + faults.cliName() + " --time " + seconds + " --nodes "
                 + nodes + " --seed " + seed + (size.isNone() ? "" : " " + size) + (tls ? " --tls" : "");
     }
 }

@@ -69,7 +69,7 @@ public record Outcome(
     public RunRecord toRecord() {
         return new RunRecord(
                 cell.workload().word(),
-                cell.faults().word(),
+                cell.faults().cliName(),
                 cell.toString(),
                 build,
                 status.name(),
@@ -89,7 +89,7 @@ public record Outcome(
         return String.format(
                 "%-9s x %-11s %-11s %6d operations, %5d unknown, %2d faults, longest outage %d s, %d s total%s",
                 cell.workload().word(),
-                cell.faults().word(),
+                cell.faults().cliName(),
                 status,
                 figures.ok(),
                 figures.unknown(),

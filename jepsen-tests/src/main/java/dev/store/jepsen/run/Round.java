@@ -81,7 +81,7 @@ final class Round implements AutoCloseable {
         laps.end("traffic");
         compactor.close();
         lanes.forEach(Lane::endTraffic);
-        nemesis.mend();
+        nemesis.restartExitedNodes();
         laps.end("mend");
         lanes.forEach(lane -> lane.finish(this::revision, HEAL));
         population.finish(HEAL);
@@ -123,8 +123,8 @@ final class Round implements AutoCloseable {
                 Collections.shuffle(turn, random);
             }
             Fault fault = turn.remove(turn.size() - 1);
-            progress.during(fault.word());
-            nemesis.strike(fault);
+            progress.during(fault.cliName());
+            nemesis.inject(fault);
             progress.during("");
             // Pause between faults, but not past the end of the run, where the AFTER pause follows.
             long pause = Duration.ofMillis(500 + random.nextInt(1_500)).toNanos();

@@ -13,8 +13,8 @@ import dev.store.jepsen.cluster.PreparedState;
 import dev.store.jepsen.cluster.TlsConfig;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.HistoryRecorder;
+import dev.store.jepsen.nemesis.Capability;
 import dev.store.jepsen.nemesis.FaultGroup;
-import dev.store.jepsen.nemesis.Need;
 import dev.store.jepsen.report.Figures;
 import dev.store.jepsen.report.JsonFile;
 import dev.store.jepsen.report.RunRecord;
@@ -211,7 +211,7 @@ public final class Runner {
     }
 
     private ClusterSpec layout(Cell cell) {
-        Set<Need> needs = cell.faults().needs();
+        Set<Capability> needs = cell.faults().capabilities();
         boolean apart = namespaces && NamespaceNetwork.unavailableReason().isEmpty();
         Size size = cell.size();
         Map<String, String> all = new HashMap<>(SETTINGS);
@@ -222,11 +222,11 @@ public final class Runner {
         return new ClusterSpec(
                 cell.nodes(),
                 all,
-                apart || needs.contains(Need.NAMESPACES),
-                needs.contains(Need.DISKS),
+                apart || needs.contains(Capability.NAMESPACES),
+                needs.contains(Capability.DISKS),
                 // The shim also records syncs, which MajoritySyncChecker needs.
-                Need.SHIMS.obstacle().isEmpty() || tampering.lyingSyncs(),
-                needs.contains(Need.LINKS),
+                Capability.SHIMS.unavailableReason().isEmpty() || tampering.lyingSyncs(),
+                needs.contains(Capability.PROXIES),
                 tampering.classes(),
                 size.hasState()
                         ? PreparedState.of(PreparedState.root(), cell.nodes(), size.keys(), size.stateBytes(), out)

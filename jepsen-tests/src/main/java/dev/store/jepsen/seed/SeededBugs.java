@@ -69,8 +69,8 @@ public final class SeededBugs {
             if (!only.matcher(name).matches()) {
                 continue;
             }
-            if (!bug.faults().obstacle().isEmpty()) {
-                out.println(name + " is skipped: " + bug.faults().obstacle());
+            if (!bug.faults().unavailableReason().isEmpty()) {
+                out.println(name + " is skipped: " + bug.faults().unavailableReason());
                 continue;
             }
             Catch found = hunt(bug, name, seed, folder.resolve(name));

@@ -42,7 +42,7 @@ public record MatrixPlan(
         }
         return List.copyOf(cells.stream()
                 .collect(Collectors.groupingBy(
-                        cell -> cell.faults().word() + cell.seed(), LinkedHashMap::new, Collectors.toList()))
+                        cell -> cell.faults().cliName() + cell.seed(), LinkedHashMap::new, Collectors.toList()))
                 .values());
     }
 

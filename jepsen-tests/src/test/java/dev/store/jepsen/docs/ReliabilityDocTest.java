@@ -24,7 +24,7 @@ class ReliabilityDocTest {
         String text = String.join("\n", MarkdownTable.lines(DOCUMENT));
 
         for (FaultGroup group : FaultGroup.values()) {
-            assertThat(text).contains("`" + group.word() + "`");
+            assertThat(text).contains("`" + group.cliName() + "`");
         }
     }
 }

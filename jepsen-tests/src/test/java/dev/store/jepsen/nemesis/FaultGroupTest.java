@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 /** Tests the names of faults and fault groups, and the handling of faults that the machine does not support. */
 class FaultGroupTest {
     @Test
-    void everyGroupIsFoundByItsWord() {
+    void everyGroupIsFoundByItsName() {
         for (FaultGroup group : FaultGroup.values()) {
-            assertThat(FaultGroup.of(group.word())).isEqualTo(group);
+            assertThat(FaultGroup.of(group.cliName())).isEqualTo(group);
         }
         assertThatThrownBy(() -> FaultGroup.of("earthquake"))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -21,19 +21,19 @@ class FaultGroupTest {
     }
 
     @Test
-    void whatTheMachineDoesNotAllowIsLeftOutAndSaid() {
+    void unsupportedFaultsAreSkippedWithAReason() {
         for (FaultGroup group : FaultGroup.values()) {
-            Set<Need> needs = group.needs();
-            assertThat(needs).allMatch(need -> need.obstacle().isEmpty());
+            Set<Capability> needs = group.capabilities();
+            assertThat(needs).allMatch(need -> need.unavailableReason().isEmpty());
             if (group.faults().isEmpty() && group != FaultGroup.NONE) {
-                assertThat(group.obstacle()).as(group.word()).isNotEmpty();
+                assertThat(group.unavailableReason()).as(group.cliName()).isNotEmpty();
             }
         }
     }
 
     @Test
     void noTwoFaultsHaveOneName() {
-        assertThat(Arrays.stream(Fault.values()).map(Fault::word).collect(Collectors.toSet()))
+        assertThat(Arrays.stream(Fault.values()).map(Fault::cliName).collect(Collectors.toSet()))
                 .hasSameSizeAs(Fault.values());
     }
 }

@@ -24,7 +24,7 @@ class WatchOutputTest {
     }
 
     @Test
-    void whoWasToldOfAllIsAllRight() {
+    void aWatcherThatReceivedEverythingPasses() {
         assertThat(judge(List.of(4L, 6L), put(4), put(5), put(6))).contains("all 2 revisions");
     }
 
@@ -43,7 +43,7 @@ class WatchOutputTest {
     }
 
     @Test
-    void whoEndsEarlyMustSayThatTheRestWasCompacted() {
+    void aWatcherThatStopsEarlyMustReportACompaction() {
         assertThat(judge(List.of(4L, 9L), put(4), COMPACTED)).contains("up to 4");
         assertThatThrownBy(() -> judge(List.of(4L, 9L), put(4)))
                 .isInstanceOf(HarnessException.class)
@@ -51,7 +51,7 @@ class WatchOutputTest {
     }
 
     private static String judge(List<Long> written, String... lines) {
-        return WatchOutput.judge("a watcher", written, new ArrayList<>(List.of(lines)));
+        return WatchOutput.check("a watcher", written, new ArrayList<>(List.of(lines)));
     }
 
     private static String put(long revision) {

@@ -45,9 +45,9 @@ class OperationsIT {
             try (programs) {
                 programs.prepare();
                 programs.start();
-                OPERATIONS.forEach(nemesis::strike);
+                OPERATIONS.forEach(nemesis::inject);
                 programs.close();
-                nemesis.mend();
+                nemesis.restartExitedNodes();
                 programs.finish();
                 programs.disconnect();
                 worker.invoke("compare-members", null, Map.of());

@@ -62,7 +62,7 @@ class RandomFaultsIT {
             traffic.start(5, Duration.ofMillis(15), random);
             long end = System.nanoTime() + length.toNanos();
             while (System.nanoTime() < end) {
-                nemesis.strike(FAULTS.get(random.nextInt(FAULTS.size())));
+                nemesis.inject(FAULTS.get(random.nextInt(FAULTS.size())));
             }
             // Faults that stop all nodes may have left too little time for operations (seed 45728785122207).
             Await.until(Await.TIMEOUT, THIN + " successful operations", () -> answered(recorder.history()) >= THIN);
@@ -79,7 +79,7 @@ class RandomFaultsIT {
     @Test
     void aRunWithAClusterOfItsOwnKeepsEveryPromise() {
         FaultGroup faults = FaultGroup.PARTITION;
-        assertThat(faults.obstacle()).as("capabilities that this machine lacks").isEmpty();
+        assertThat(faults.unavailableReason()).as("capabilities that this machine lacks").isEmpty();
         Path folder = Path.of("target", "jepsen", "run-" + seed);
 
         Outcome outcome = new Runner(System.out, true, Tampering.NONE)

@@ -242,7 +242,7 @@ class SeriesTest {
                 List.of(new Failover("kill-leader", 1.25), new Failover("kill-leader", null)));
         return new RunRecord(
                 cell.workload().word(),
-                cell.faults().word(),
+                cell.faults().cliName(),
                 cell.toString(),
                 build,
                 status,

@@ -19,43 +19,43 @@ import java.util.Optional;
  * Faults that copy the data directories of stopped nodes, and run the copies next to the originals at other addresses.
  * The copies may form a separate cluster or refuse to run, but no write to a copy may reach the original cluster.
  */
-final class CopyHarm {
+final class CloneFaults {
     private static final Duration CALL = Duration.ofSeconds(3);
     /** A copy that neither accepts a write nor exits within this time counts as refusing writes. */
-    private static final Duration ENOUGH = Duration.ofSeconds(12);
+    private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(12);
 
-    private CopyHarm() {}
+    private CloneFaults() {}
 
-    static String one(Scene scene) {
+    static String one(FaultContext scene) {
         return copy(scene, List.of(scene.anyNode()));
     }
 
-    static String all(Scene scene) {
+    static String all(FaultContext scene) {
         return copy(scene, scene.cluster().live());
     }
 
-    private static String copy(Scene scene, List<Node> originals) {
+    private static String copy(FaultContext scene, List<Node> originals) {
         originals.forEach(Node::kill);
         try (ClonedNodes copies = scene.cluster().copy(originals)) {
             originals.forEach(Node::start);
-            scene.cluster().awaitReady(Scene.HEAL);
+            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
             copies.nodes().forEach(Node::start);
             List<String> seen = new ArrayList<>();
             for (Node copy : copies.nodes()) {
                 seen.add(write(scene, copy));
             }
-            scene.cluster().awaitReady(Scene.HEAL);
+            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
             return "copies started next to their originals: " + String.join("; ", seen);
         }
     }
 
-    private static String write(Scene scene, Node copy) {
+    private static String write(FaultContext scene, Node copy) {
         ByteString key = ByteString.copyFromUtf8("copy/" + scene.random().nextLong());
         PutRequest put = PutRequest.newBuilder()
                 .setPut(Put.newBuilder().setKey(key).setValue(key))
                 .build();
-        long end = System.nanoTime() + ENOUGH.toNanos();
-        String answer = Await.value(Scene.HEAL, "a response from the copy " + copy, () -> {
+        long end = System.nanoTime() + REFUSAL_TIMEOUT.toNanos();
+        String response = Await.value(FaultContext.RECOVERY_TIMEOUT, "a response from the copy " + copy, () -> {
             if (!copy.isRunning()) {
                 return Optional.of("refused to run");
             }
@@ -69,15 +69,15 @@ final class CopyHarm {
             }
         });
         GetRequest get = GetRequest.newBuilder().setKey(key).build();
-        boolean there = Await.value(Scene.HEAL, "a response to a get", () -> {
+        boolean there = Await.value(FaultContext.RECOVERY_TIMEOUT, "a response to a get", () -> {
             KVBlockingStub original =
-                    scene.cluster().awaitLeader(Scene.HEAL).client().kv(CALL);
+                    scene.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT).client().kv(CALL);
             return Optional.of(original.get(get).hasEntry());
         });
         if (there) {
             throw new HarnessException(key.toStringUtf8() + ", which was written to the copy " + copy
-                    + ", appeared in the original cluster; the copy " + answer);
+                    + ", appeared in the original cluster; the copy " + response);
         }
-        return copy + " " + answer;
+        return copy + " " + response;
     }
 }

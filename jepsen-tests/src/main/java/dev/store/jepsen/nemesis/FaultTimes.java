@@ -8,27 +8,27 @@ import java.util.function.LongSupplier;
  * Records the exact times at which a fault was injected, on the clock of the history. The nemesis operation itself is
  * too coarse: it includes preparation, such as finding the leader, and recovery. Not thread-safe.
  */
-final class Moments {
+final class FaultTimes {
     /** The history field for the time just before the first signal or partition. */
-    static final String STRUCK = "struck";
+    static final String INJECTION_START = "struck";
     /** The history field for the time after which no affected node can have responded. */
-    static final String HARMED = "harmed";
+    static final String INJECTION_END = "harmed";
 
     private static final long NEVER = -1;
 
     private final LongSupplier clock;
-    private long struck = NEVER;
-    private long harmed = NEVER;
+    private long injectionStart = NEVER;
+    private long injectionEnd = NEVER;
     private final Map<String, Object> marks = new HashMap<>();
 
-    Moments(LongSupplier clock) {
+    FaultTimes(LongSupplier clock) {
         this.clock = clock;
     }
 
     /** Resets the times for a new fault. */
     void clear() {
-        struck = NEVER;
-        harmed = NEVER;
+        injectionStart = NEVER;
+        injectionEnd = NEVER;
         marks.clear();
     }
 
@@ -39,18 +39,18 @@ final class Moments {
 
     /** Runs the action that injects the fault, and records its start and end. */
     void during(Runnable action) {
-        struck = clock.getAsLong();
+        injectionStart = clock.getAsLong();
         action.run();
-        harmed = clock.getAsLong();
+        injectionEnd = clock.getAsLong();
     }
 
     /** The recorded times as history fields. Empty if the fault recorded none. */
-    Map<String, Object> facts() {
-        Map<String, Object> facts = new HashMap<>(marks);
-        if (harmed != NEVER) {
-            facts.put(STRUCK, struck);
-            facts.put(HARMED, harmed);
+    Map<String, Object> fields() {
+        Map<String, Object> fields = new HashMap<>(marks);
+        if (injectionEnd != NEVER) {
+            fields.put(INJECTION_START, injectionStart);
+            fields.put(INJECTION_END, injectionEnd);
         }
-        return facts;
+        return fields;
     }
 }

@@ -5,7 +5,7 @@ import dev.store.jepsen.cluster.Shim;
 import dev.store.jepsen.cluster.SimulatedDisk;
 
 /** A capability that a fault requires of the machine and the cluster. */
-public enum Need {
+public enum Capability {
     /** Nodes in network namespaces. */
     NAMESPACES,
     /** Nodes on simulated disks. */
@@ -13,15 +13,15 @@ public enum Need {
     /** Nodes with the preloaded library for clock and sync faults. */
     SHIMS,
     /** Proxies between the nodes. */
-    LINKS;
+    PROXIES;
 
     /** The reason why this capability is unavailable on this machine, or an empty string if it is available. */
-    public String obstacle() {
+    public String unavailableReason() {
         return switch (this) {
             case NAMESPACES -> NamespaceNetwork.unavailableReason();
             case DISKS -> SimulatedDisk.unavailableReason();
             case SHIMS -> Shim.unavailableReason();
-            case LINKS -> "";
+            case PROXIES -> "";
         };
     }
 }

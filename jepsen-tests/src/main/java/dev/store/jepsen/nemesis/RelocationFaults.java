@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Faults that move data directories and change the addresses of members. */
-final class MoveHarm {
+final class RelocationFaults {
     private static final Duration CALL = Duration.ofSeconds(5);
 
-    private MoveHarm() {}
+    private RelocationFaults() {}
 
-    static String folder(Scene scene) {
+    static String directory(FaultContext scene) {
         Node victim = scene.anyNode();
         Path before = victim.data();
         victim.kill();
         victim.moveData("data-" + scene.random().nextInt(1_000_000));
         victim.start();
-        scene.cluster().awaitReady(Scene.HEAL);
+        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
         if (Files.exists(before)) {
             throw new IneffectiveFaultException(before + " still exists after the move: the fault had no effect");
         }
@@ -32,11 +32,11 @@ final class MoveHarm {
                 + " no longer exists";
     }
 
-    static String oneAddress(Scene scene) {
+    static String oneAddress(FaultContext scene) {
         return readdress(scene, List.of(scene.anyNode()));
     }
 
-    static String allAddresses(Scene scene) {
+    static String allAddresses(FaultContext scene) {
         return readdress(scene, scene.cluster().live());
     }
 
@@ -44,32 +44,32 @@ final class MoveHarm {
      * Clients discover addresses from the member list, so the list must show the new addresses and none of the old
      * ones.
      */
-    private static String readdress(Scene scene, List<Node> victims) {
+    private static String readdress(FaultContext scene, List<Node> victims) {
         Set<String> before = endpoints(victims);
         victims.forEach(Node::kill);
         scene.cluster().readdress(victims);
         victims.forEach(Node::start);
-        scene.cluster().awaitReady(Scene.HEAL);
+        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
         Set<String> now = endpoints(victims);
         if (now.stream().anyMatch(before::contains)) {
             throw new IneffectiveFaultException(
                     "addresses " + now + " overlap the previous addresses " + before + ": the fault had no effect");
         }
-        Await.until(Scene.HEAL, "members at " + now + " instead of " + before, () -> {
+        Await.until(FaultContext.RECOVERY_TIMEOUT, "members at " + now + " instead of " + before, () -> {
             Set<String> listed = listed(scene);
             return listed.containsAll(now) && before.stream().noneMatch(listed::contains);
         });
-        return ProcessHarm.names(victims) + " moved from " + before + " to " + now;
+        return ProcessFaults.names(victims) + " moved from " + before + " to " + now;
     }
 
     private static Set<String> endpoints(List<Node> nodes) {
         return nodes.stream().map(node -> node.setting("client.advertise")).collect(Collectors.toSet());
     }
 
-    private static Set<String> listed(Scene scene) {
+    private static Set<String> listed(FaultContext scene) {
         return scene
                 .cluster()
-                .awaitLeader(Scene.HEAL)
+                .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                 .client()
                 .cluster(CALL)
                 .members(MembersRequest.getDefaultInstance())

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Clock jumps, and slow or failing syncs. The preloaded {@link Shim} injects them. */
-final class ShimHarm {
+final class ClockAndSyncFaults {
     private static final int HOUR_SECONDS = 3_600;
 
-    private ShimHarm() {}
+    private ClockAndSyncFaults() {}
 
-    static String jump(Scene scene) {
+    static String jump(FaultContext scene) {
         List<Node> nodes = scene.cluster().live();
         StringBuilder how = new StringBuilder("shifted clock reads, with offsets");
         for (Node node : nodes) {
@@ -24,61 +24,61 @@ final class ShimHarm {
             how.append(' ').append(node.name()).append(':').append(off).append('s');
             node.shim().shiftClock(Duration.ofSeconds(off));
         }
-        return healed(scene, nodes, Shim::shifted, how.toString());
+        return waitAndHeal(scene, nodes, Shim::shifted, how.toString());
     }
 
-    static String strobe(Scene scene) {
+    static String strobe(FaultContext scene) {
         Node leader = scene.cluster().leader();
         Duration by = Duration.ofSeconds(scene.random().nextBoolean() ? HOUR_SECONDS : -HOUR_SECONDS);
         long before = leader.shim().shifted();
         leader.shim().strobeClock(by, Duration.ofMillis(500));
-        scene.last(3_000, 5_000);
+        scene.sleepBetween(3_000, 5_000);
         leader.shim().heal();
-        return bitten(before, leader.shim().shifted(), "shifted clock reads, " + by + " off every other half second");
+        return requireEffect(before, leader.shim().shifted(), "shifted clock reads, " + by + " off every other half second");
     }
 
     /**
      * Starts a node with a wrong date, as after a dead clock battery, makes it the leader, and restarts it with the
      * correct date.
      */
-    static String startWrong(Scene scene) {
+    static String startWrong(FaultContext scene) {
         Node victim = scene.anyNode();
         Duration by = Duration.ofDays(scene.random().nextBoolean() ? 30 : -30);
         long before = victim.shim().shifted();
         victim.kill();
         victim.shim().shiftClock(by);
         victim.start();
-        scene.cluster().awaitReady(Scene.HEAL);
-        MemberHarm.lead(scene, victim);
-        scene.last(500, 1_500);
+        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        MembershipFaults.lead(scene, victim);
+        scene.sleepBetween(500, 1_500);
         victim.kill();
         victim.shim().heal();
         victim.start();
-        return bitten(
+        return requireEffect(
                 before,
                 victim.shim().shifted(),
                 "shifted clock reads by " + victim.name() + ", started " + by + " off");
     }
 
-    static String slowSyncs(Scene scene) {
+    static String slowSyncs(FaultContext scene) {
         List<Node> victims = scene.random().nextBoolean()
                 ? List.of(scene.cluster().leader())
                 : scene.cluster().live();
         Duration by = Duration.ofMillis(50 + scene.random().nextInt(750));
         long before = sum(victims, Shim::delayed);
         victims.forEach(node -> node.shim().slowSyncs(by));
-        scene.last(3_000, 6_000);
+        scene.sleepBetween(3_000, 6_000);
         victims.forEach(node -> node.shim().heal());
-        return bitten(
+        return requireEffect(
                 before,
                 sum(victims, Shim::delayed),
-                "syncs of " + ProcessHarm.names(victims) + " took " + by.toMillis() + " ms longer");
+                "syncs of " + ProcessFaults.names(victims) + " took " + by.toMillis() + " ms longer");
     }
 
     /**
      * A node must exit after a failed sync: its unsynced data may never reach the disk, even if the next sync succeeds.
      */
-    static String failSync(Scene scene) {
+    static String failSync(FaultContext scene) {
         Node victim = scene.anyNode();
         long before = victim.shim().failed();
         victim.shim().failSyncs(1);
@@ -97,18 +97,18 @@ final class ShimHarm {
         }
     }
 
-    private static String healed(Scene scene, List<Node> nodes, ToLongFunction<Shim> count, String what) {
+    private static String waitAndHeal(FaultContext scene, List<Node> nodes, ToLongFunction<Shim> count, String what) {
         long before = sum(nodes, count);
-        scene.last(3_000, 6_000);
+        scene.sleepBetween(3_000, 6_000);
         nodes.forEach(node -> node.shim().heal());
-        return bitten(before, sum(nodes, count), what);
+        return requireEffect(before, sum(nodes, count), what);
     }
 
     private static long sum(List<Node> nodes, ToLongFunction<Shim> count) {
         return nodes.stream().mapToLong(node -> count.applyAsLong(node.shim())).sum();
     }
 
-    private static String bitten(long before, long after, String what) {
+    private static String requireEffect(long before, long after, String what) {
         if (after == before) {
             throw new IneffectiveFaultException("0 " + what + ": the fault had no effect");
         }

@@ -8,63 +8,63 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Faults of TCP connections: delay, low bandwidth, resets and blackholing. */
-final class LinkHarm {
+final class ProxyFaults {
     private static final int NARROW_BYTES = 64 * 1024;
     private static final int RESETS = 5;
 
-    private LinkHarm() {}
+    private ProxyFaults() {}
 
-    static String slow(Scene scene) {
+    static String slow(FaultContext scene) {
         Duration delay = Duration.ofMillis(20 + scene.random().nextInt(100));
         Duration jitter = Duration.ofMillis(1 + scene.random().nextInt(100));
         return during(scene, all(scene), FaultProxy::delayedChunks, "chunks delayed by at least " + delay.toMillis() + " ms", () -> {
             all(scene).forEach(link -> link.slow(delay, jitter));
-            scene.last(2_000, 5_000);
+            scene.sleepBetween(2_000, 5_000);
         });
     }
 
-    static String narrow(Scene scene) {
+    static String narrow(FaultContext scene) {
         List<FaultProxy> links = scene.cluster().leader().proxies();
         return during(scene, links, FaultProxy::delayedChunks, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
             links.forEach(link -> link.limitBandwidth(NARROW_BYTES));
-            scene.last(2_000, 5_000);
+            scene.sleepBetween(2_000, 5_000);
         });
     }
 
-    static String reset(Scene scene) {
+    static String reset(FaultContext scene) {
         return during(scene, all(scene), FaultProxy::resets, "connections reset", () -> {
             for (int i = 0; i < RESETS; i++) {
                 all(scene).forEach(FaultProxy::reset);
-                scene.last(100, 900);
+                scene.sleepBetween(100, 900);
             }
         });
     }
 
-    static String dead(Scene scene) {
+    static String dead(FaultContext scene) {
         Node victim = scene.anyNode();
         List<FaultProxy> links = victim.proxies();
         return during(scene, links, FaultProxy::discardedBytes, "bytes to and from " + victim.name() + " discarded", () -> {
             links.forEach(FaultProxy::blackhole);
-            scene.last(2_000, 6_000);
+            scene.sleepBetween(2_000, 6_000);
         });
     }
 
     private static String during(
-            Scene scene, List<FaultProxy> links, ToLongFunction<FaultProxy> count, String what, Runnable harm) {
+            FaultContext scene, List<FaultProxy> links, ToLongFunction<FaultProxy> count, String what, Runnable inject) {
         long before = links.stream().mapToLong(count).sum();
         try {
-            harm.run();
+            inject.run();
         } finally {
             all(scene).forEach(FaultProxy::heal);
         }
-        long bitten = links.stream().mapToLong(count).sum() - before;
-        if (bitten == 0) {
+        long affected = links.stream().mapToLong(count).sum() - before;
+        if (affected == 0) {
             throw new IneffectiveFaultException("0 " + what + ": the fault had no effect");
         }
-        return bitten + " " + what;
+        return affected + " " + what;
     }
 
-    private static List<FaultProxy> all(Scene scene) {
+    private static List<FaultProxy> all(FaultContext scene) {
         return scene.cluster().live().stream()
                 .flatMap(node -> node.proxies().stream())
                 .toList();

@@ -1,12 +1,12 @@
 package dev.store.jepsen.nemesis;
 
 /** Injects one fault and then heals it. */
-interface Harm {
+interface FaultInjector {
     /**
      * Injects the fault and removes it again. Does not wait for the cluster to recover.
      *
      * @return a description of the evidence that the fault took effect
      * @throws dev.store.jepsen.cluster.HarnessException if the fault had no effect
      */
-    String inflict(Scene scene);
+    String inject(FaultContext scene);
 }

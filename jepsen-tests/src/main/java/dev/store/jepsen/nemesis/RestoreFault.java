@@ -12,18 +12,18 @@ import java.util.List;
  * A fault that simulates disaster recovery. It saves a snapshot, lets the cluster run briefly, deletes all data, and
  * restores the cluster at its old addresses with the {@code store} command. The clients keep running throughout.
  */
-final class RestoreHarm {
-    private RestoreHarm() {}
+final class RestoreFault {
+    private RestoreFault() {}
 
-    static String restore(Scene scene) {
+    static String restore(FaultContext scene) {
         Cluster cluster = scene.cluster();
         List<Node> nodes = scene.shuffled();
         String name = "restored-" + scene.random().nextInt(1_000_000);
         Path file = cluster.directory().resolve(name + ".store");
         StoreCommand store = cluster.command(cluster.directory());
-        scene.moments().mark(Restores.SAVING);
+        scene.times().mark(Restores.SAVING);
         run(store, "snapshot", "save", file.toString());
-        scene.last(500, 2_500);
+        scene.sleepBetween(500, 2_500);
         long before = cluster.leader().client().status().getHeader().getRevision();
 
         nodes.forEach(Node::kill);
@@ -42,12 +42,12 @@ final class RestoreHarm {
                 "--cluster.name=" + name,
                 "--node.name=" + first.name(),
                 "--node.data=" + first.data());
-        scene.moments().mark(Restores.RESTORED);
+        scene.times().mark(Restores.RESTORED);
         first.start();
-        long now = cluster.awaitLeader(Scene.HEAL).client().status().getHeader().getRevision();
+        long now = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT).client().status().getHeader().getRevision();
         for (Node node : nodes.subList(1, nodes.size())) {
             node.start();
-            Members.join(cluster, node);
+            MembershipChanges.join(cluster, node);
         }
         return "restored as " + name + " at revision " + now + "; the old cluster had reached " + before
                 + " before it was lost";

@@ -15,10 +15,10 @@ import java.util.function.LongSupplier;
  * <p>A start returns once the fault has taken effect. The constants are declared in the order in which they must start,
  * because the later ones stop the traffic that the earlier ones need.
  */
-enum Disruption {
+enum OverlappingFault {
     SLOW_SYNCS {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             Duration by = Duration.ofMillis(100 + scene.random().nextInt(1_400));
             awaitEffect(node.shim()::delayed, () -> node.shim().slowSyncs(by));
             return new Started("syncs of " + node.name() + " took " + by.toMillis() + " ms longer", () -> node.shim()
@@ -27,7 +27,7 @@ enum Disruption {
     },
     SLOW_LINK {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             FaultProxy link = busyLink(scene);
             Duration by = Duration.ofMillis(20 + scene.random().nextInt(300));
             awaitEffect(link::delayedChunks, () -> link.slow(by, by));
@@ -36,27 +36,27 @@ enum Disruption {
     },
     RESET_ONE_CONNECTION {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             FaultProxy link = busyLink(scene);
             int times = 1 + scene.random().nextInt(4);
             for (int i = 0; i < times; i++) {
                 anyConnection(scene, link).reset();
-                scene.last(50, 600);
+                scene.sleepBetween(50, 600);
             }
             return new Started("one connection to a follower was reset " + times + " times", () -> {});
         }
     },
     /** Blackholes one connection permanently. The members must detect that and replace the connection. */
-    SILENCE_ONE_CONNECTION {
+    BLACKHOLE_ONE_CONNECTION {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             anyConnection(scene, busyLink(scene)).blackhole();
             return new Started("one connection to a follower was blackholed permanently", () -> {});
         }
     },
     CLOCK_JUMP {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             Duration by = Duration.ofHours(scene.random().nextBoolean() ? 1 : -1);
             awaitEffect(node.shim()::shifted, () -> node.shim().shiftClock(by));
             return new Started("the clock of " + node.name() + " was " + by + " off", () -> node.shim()
@@ -65,31 +65,31 @@ enum Disruption {
     },
     PARTITION {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             List<Node> others = scene.cluster().live().stream()
                     .filter(other -> !other.equals(node))
                     .toList();
-            awaitEffect(() -> CutHarm.dropped(scene), () -> CutHarm.separate(scene, List.of(node), others));
-            return new Started(node.name() + " was isolated", CutHarm.network(scene)::heal);
+            awaitEffect(() -> PartitionFaults.dropped(scene), () -> PartitionFaults.separate(scene, List.of(node), others));
+            return new Started(node.name() + " was isolated", PartitionFaults.network(scene)::heal);
         }
     },
     PAUSE {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             node.pause();
             return new Started(node.name() + " was paused", node::resume);
         }
     },
     KILL {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             node.kill();
             return new Started(node.name() + " was killed", node::start);
         }
     },
     POWER_LOSS {
         @Override
-        Started start(Scene scene, Node node) {
+        Started start(FaultContext scene, Node node) {
             return new Started(node.name() + " lost power (" + node.losePower() + ")", node::start);
         }
     };
@@ -103,15 +103,15 @@ enum Disruption {
     record Started(String description, Runnable end) {}
 
     /** Starts this disruption on a running node. Disruptions of connections choose a follower instead. */
-    abstract Started start(Scene scene, Node node);
+    abstract Started start(FaultContext scene, Node node);
 
     /** The proxy of a random follower. The leader receives no Raft traffic on its own port. */
-    private static FaultProxy busyLink(Scene scene) {
+    private static FaultProxy busyLink(FaultContext scene) {
         List<Node> followers = scene.cluster().followers();
         return followers.get(scene.random().nextInt(followers.size())).raftProxy();
     }
 
-    private static ProxiedConnection anyConnection(Scene scene, FaultProxy link) {
+    private static ProxiedConnection anyConnection(FaultContext scene, FaultProxy link) {
         long deadline = System.nanoTime() + EFFECT_TIMEOUT.toNanos();
         List<ProxiedConnection> active = link.activeConnections(RECENTLY);
         while (active.isEmpty()) {

@@ -7,89 +7,89 @@ import java.time.Duration;
 import java.util.List;
 
 /** Faults that kill, pause and restart node processes. */
-final class ProcessHarm {
+final class ProcessFaults {
     private static final Duration TERMINATION = Duration.ofSeconds(30);
 
-    private ProcessHarm() {}
+    private ProcessFaults() {}
 
-    static String killLeader(Scene scene) {
+    static String killLeader(FaultContext scene) {
         Node leader = scene.cluster().leader();
-        scene.moments().during(leader::kill);
-        String proof = gone(List.of(leader)) + ", " + scene.anotherLeads(leader);
+        scene.times().during(leader::kill);
+        String evidence = requireExited(List.of(leader)) + ", " + scene.awaitNewLeader(leader);
         leader.start();
-        return proof;
+        return evidence;
     }
 
-    static String killOne(Scene scene) {
+    static String killOne(FaultContext scene) {
         return killAndRestart(scene, List.of(scene.anyNode()));
     }
 
-    static String killMajority(Scene scene) {
+    static String killMajority(FaultContext scene) {
         return killAndRestart(scene, scene.majority());
     }
 
-    static String killAll(Scene scene) {
+    static String killAll(FaultContext scene) {
         return killAndRestart(scene, scene.cluster().live());
     }
 
-    static String pauseLeader(Scene scene) {
+    static String pauseLeader(FaultContext scene) {
         Node leader = scene.cluster().leader();
-        scene.moments().during(leader::pause);
+        scene.times().during(leader::pause);
         try {
-            requireSilence(leader);
-            return leader.name() + " was unresponsive, " + scene.anotherLeads(leader);
+            requireUnresponsive(leader);
+            return leader.name() + " was unresponsive, " + scene.awaitNewLeader(leader);
         } finally {
             leader.resume();
         }
     }
 
-    static String pauseOne(Scene scene) {
+    static String pauseOne(FaultContext scene) {
         return pause(scene, List.of(scene.anyNode()));
     }
 
-    static String pauseMajority(Scene scene) {
+    static String pauseMajority(FaultContext scene) {
         return pause(scene, scene.majority());
     }
 
-    static String pauseAll(Scene scene) {
+    static String pauseAll(FaultContext scene) {
         return pause(scene, scene.cluster().live());
     }
 
-    static String rollingRestart(Scene scene) {
-        StringBuilder proof = new StringBuilder("exit codes");
+    static String rollingRestart(FaultContext scene) {
+        StringBuilder evidence = new StringBuilder("exit codes");
         for (Node node : scene.shuffled()) {
             int code = node.terminate(TERMINATION);
-            proof.append(' ').append(node.name()).append(':').append(code);
+            evidence.append(' ').append(node.name()).append(':').append(code);
             if (code != 0) {
                 throw new HarnessException(node + " exited with code " + code
                         + " on SIGTERM (expected: 0); the last lines of its log:\n" + node.logTail(20));
             }
             node.start();
-            scene.cluster().awaitReady(Scene.HEAL);
+            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
         }
-        return proof.toString();
+        return evidence.toString();
     }
 
-    private static String killAndRestart(Scene scene, List<Node> victims) {
-        scene.moments().during(() -> victims.forEach(Node::kill));
-        String proof = gone(victims);
-        scene.last(0, 2_000);
+    private static String killAndRestart(FaultContext scene, List<Node> victims) {
+        scene.times().during(() -> victims.forEach(Node::kill));
+        String evidence = requireExited(victims);
+        scene.sleepBetween(0, 2_000);
         victims.forEach(Node::start);
-        return proof;
+        return evidence;
     }
 
-    private static String pause(Scene scene, List<Node> victims) {
+    private static String pause(FaultContext scene, List<Node> victims) {
         victims.forEach(Node::pause);
         try {
-            victims.forEach(ProcessHarm::requireSilence);
-            scene.last(100, 4_000);
+            victims.forEach(ProcessFaults::requireUnresponsive);
+            scene.sleepBetween(100, 4_000);
             return names(victims) + " paused and unresponsive";
         } finally {
             victims.forEach(Node::resume);
         }
     }
 
-    private static String gone(List<Node> victims) {
+    private static String requireExited(List<Node> victims) {
         for (Node victim : victims) {
             if (victim.isRunning()) {
                 throw new IneffectiveFaultException(victim + " is still running after SIGKILL: the fault had no effect");
@@ -102,8 +102,8 @@ final class ProcessHarm {
         return String.join(", ", nodes.stream().map(Node::name).toList());
     }
 
-    private static void requireSilence(Node victim) {
-        if (Scene.answers(victim)) {
+    private static void requireUnresponsive(Node victim) {
+        if (FaultContext.responds(victim)) {
             throw new IneffectiveFaultException(victim + " responds while paused: the fault had no effect");
         }
     }

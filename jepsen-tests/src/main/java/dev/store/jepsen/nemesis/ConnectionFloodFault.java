@@ -17,12 +17,12 @@ import java.util.List;
  * A fault that opens more client connections than a node allows, and then closes them. Meanwhile another member
  * restarts and must reconnect to the node. Afterwards, the node must serve that member and the rejected clients.
  */
-final class CrowdHarm {
+final class ConnectionFloodFault {
     private static final Duration CALL = Duration.ofSeconds(5);
 
-    private CrowdHarm() {}
+    private ConnectionFloodFault() {}
 
-    static String gather(Scene scene) {
+    static String flood(FaultContext scene) {
         List<Node> nodes = scene.shuffled();
         Node crowded = nodes.get(0);
         Node returning = nodes.get(1);
@@ -42,11 +42,11 @@ final class CrowdHarm {
             }
             returning.kill();
             returning.start();
-            scene.last(1_500, 3_000);
+            scene.sleepBetween(1_500, 3_000);
             crowd.forEach(NodeClient::close);
             crowd.clear();
-            Await.until(Scene.HEAL, crowded + " to serve a client that it had rejected", () -> put(late));
-            Await.until(Scene.HEAL, returning + " to reach " + crowded, () -> put(returning.client()));
+            Await.until(FaultContext.RECOVERY_TIMEOUT, crowded + " to serve a client that it had rejected", () -> put(late));
+            Await.until(FaultContext.RECOVERY_TIMEOUT, returning + " to reach " + crowded, () -> put(returning.client()));
             return refused + " of " + clients + " connections were rejected by " + crowded.name() + " while "
                     + returning.name() + " restarted; both served requests afterwards";
         } finally {

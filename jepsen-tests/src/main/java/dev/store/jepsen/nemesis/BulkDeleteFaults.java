@@ -31,18 +31,18 @@ import java.util.Optional;
  * <p>A deletion must either complete or be rejected before it changes anything. It is in the Raft log, so a deletion
  * that crashed one member would crash all members, and again at every restart.
  */
-final class BulkHarm {
+final class BulkDeleteFaults {
     private static final Duration CALL = Duration.ofSeconds(60);
     private static final int KEYS = 20_000;
-    private static final int A_REQUEST = 100;
+    private static final int PUTS_PER_REQUEST = 100;
     private static final String PREFIX = "filler/bulk/";
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000]);
     private static final int LEASE_MS = 15_000;
 
-    private BulkHarm() {}
+    private BulkDeleteFaults() {}
 
     /** Deletes the whole prepared state. If there is none, or it was already deleted, writes keys to delete first. */
-    static String delete(Scene scene) {
+    static String delete(FaultContext scene) {
         String prefix = PreparedState.PREFIX;
         if (count(scene, prefix) == 0) {
             prefix = PREFIX;
@@ -52,7 +52,7 @@ final class BulkHarm {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(selector(prefix)))
                 .build();
-        String answer = Await.value(Scene.HEAL, "a response to the deletion of " + before + " entries", () -> {
+        String response = Await.value(FaultContext.RECOVERY_TIMEOUT, "a response to the deletion of " + before + " entries", () -> {
             try {
                 return Optional.of("deleted: "
                         + client(scene).kv(CALL).delete(request).getResult().getDeleted());
@@ -65,14 +65,14 @@ final class BulkHarm {
         });
         long after = count(scene, prefix);
         if (after != 0 && after != before) {
-            throw new HarnessException("a deletion of " + before + " entries was " + answer + ", and " + after + " remain");
+            throw new HarnessException("a deletion of " + before + " entries was " + response + ", and " + after + " remain");
         }
-        return "a deletion of " + before + " entries was " + answer;
+        return "a deletion of " + before + " entries was " + response;
     }
 
-    static String expire(Scene scene) {
+    static String expire(FaultContext scene) {
         long lease = Await.value(
-                Scene.HEAL,
+                FaultContext.RECOVERY_TIMEOUT,
                 "a lease",
                 () -> Optional.of(client(scene)
                         .lease(CALL)
@@ -85,14 +85,14 @@ final class BulkHarm {
             put(scene, Limits.LEASE_KEYS, lease);
         }
         Await.until(
-                Scene.HEAL, "the expiry of a lease with the maximum number of keys", () -> count(scene, PREFIX) == 0);
+                FaultContext.RECOVERY_TIMEOUT, "the expiry of a lease with the maximum number of keys", () -> count(scene, PREFIX) == 0);
         return Limits.LEASE_KEYS + " entries expired with their lease";
     }
 
-    private static void put(Scene scene, int keys, long lease) {
-        for (int from = 0; from < keys; from += A_REQUEST) {
+    private static void put(FaultContext scene, int keys, long lease) {
+        for (int from = 0; from < keys; from += PUTS_PER_REQUEST) {
             Txn.Builder txn = Txn.newBuilder();
-            for (int i = from; i < from + A_REQUEST; i++) {
+            for (int i = from; i < from + PUTS_PER_REQUEST; i++) {
                 txn.addThen(TxnOp.newBuilder()
                         .setPut(Put.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(PREFIX + i))
@@ -103,7 +103,7 @@ final class BulkHarm {
             try {
 
                 Await.until(
-                        Scene.HEAL,
+                        FaultContext.RECOVERY_TIMEOUT,
                         "the write of the entries from " + from,
                         () -> client(scene).kv(CALL).txn(request).isInitialized());
             } catch (HarnessException e) {
@@ -112,11 +112,11 @@ final class BulkHarm {
         }
     }
 
-    private static long count(Scene scene, String prefix) {
+    private static long count(FaultContext scene, String prefix) {
         Range range =
                 Range.newBuilder().setKeys(selector(prefix)).setCountOnly(true).build();
         return Await.value(
-                Scene.HEAL,
+                FaultContext.RECOVERY_TIMEOUT,
                 "a count of " + prefix,
                 () -> Optional.of(client(scene)
                         .kv(CALL)
@@ -131,7 +131,7 @@ final class BulkHarm {
                 .build();
     }
 
-    private static NodeClient client(Scene scene) {
+    private static NodeClient client(FaultContext scene) {
         return scene.anyNode().client();
     }
 }

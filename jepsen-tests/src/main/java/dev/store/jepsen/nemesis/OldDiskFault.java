@@ -19,16 +19,16 @@ import java.util.Optional;
  * <p>Just enough other nodes run to form a majority with it, and none of them has the last acknowledged write. If they
  * mistook the old directory for the current member, they would elect a leader without that write, which would be lost.
  */
-final class OldDiskHarm {
+final class OldDiskFault {
     private static final Duration CALL = Duration.ofSeconds(3);
     /** Several times the duration of an election. */
     private static final Duration ELECTIONS = Duration.ofSeconds(8);
 
     private static final ByteString KEY = ByteString.copyFromUtf8("filler/old-disk");
 
-    private OldDiskHarm() {}
+    private OldDiskFault() {}
 
-    static String comesBack(Scene scene) {
+    static String restartOnOldDisk(FaultContext scene) {
         Cluster cluster = scene.cluster();
         Node replaced = scene.anyNode();
         String present = replaced.data().getFileName().toString();
@@ -36,9 +36,9 @@ final class OldDiskHarm {
         replaced.kill();
         replaced.moveData(old);
         replaced.useData(present);
-        cluster.awaitReady(Scene.HEAL);
-        Members.replace(cluster, replaced);
-        cluster.awaitReady(Scene.HEAL);
+        cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        MembershipChanges.replace(cluster, replaced);
+        cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
 
         List<Node> others = scene.shuffled();
         others.remove(replaced);
@@ -57,14 +57,14 @@ final class OldDiskHarm {
             throw new HarnessException(leader.get() + " became leader with the old disk of " + replaced.name()
                     + " and without revision " + revision + ", which was acknowledged");
         }
-        String end = replaced.isRunning() ? "found no leader" : "exited with code " + replaced.awaitExit(Scene.HEAL);
+        String end = replaced.isRunning() ? "found no leader" : "exited with code " + replaced.awaitExit(FaultContext.RECOVERY_TIMEOUT);
         if (replaced.isRunning()) {
             replaced.kill();
         }
         replaced.wipe();
         replaced.useData(present);
         ahead.forEach(Node::start);
-        return "the old disk of " + replaced.name() + " was started together with " + ProcessHarm.names(behind)
+        return "the old disk of " + replaced.name() + " was started together with " + ProcessFaults.names(behind)
                 + " and " + end;
     }
 
@@ -73,9 +73,9 @@ final class OldDiskHarm {
                 .setPut(Put.newBuilder().setKey(KEY).setValue(KEY))
                 .build();
         return Await.value(
-                Scene.HEAL,
+                FaultContext.RECOVERY_TIMEOUT,
                 "a put on a bare majority",
-                () -> Optional.of(cluster.awaitLeader(Scene.HEAL)
+                () -> Optional.of(cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                         .client()
                         .kv(CALL)
                         .put(put)

@@ -13,13 +13,13 @@ import java.util.Optional;
  * Retries membership changes until the membership is as requested. An attempt whose response was lost may have
  * succeeded, so each retry checks the current membership first.
  */
-final class Members {
+final class MembershipChanges {
     private static final Duration CALL = Duration.ofSeconds(10);
 
-    private Members() {}
+    private MembershipChanges() {}
 
     static void remove(Cluster cluster, Node node) {
-        Await.until(Scene.HEAL, node + " to be removed", () -> {
+        Await.until(FaultContext.RECOVERY_TIMEOUT, node + " to be removed", () -> {
             if (roleOf(cluster, node.name()).isPresent()) {
                 cluster.remove(node);
             }
@@ -29,7 +29,7 @@ final class Members {
 
     /** Adds a running node with an empty data directory, and promotes it to voter. */
     static void join(Cluster cluster, Node node) {
-        Await.until(Scene.HEAL, node + " to become a voter", () -> {
+        Await.until(FaultContext.RECOVERY_TIMEOUT, node + " to become a voter", () -> {
             Optional<MemberRole> role = roleOf(cluster, node.name());
             if (role.isEmpty()) {
                 cluster.addLearner(node);
@@ -52,7 +52,7 @@ final class Members {
 
     private static Optional<MemberRole> roleOf(Cluster cluster, String name) {
         return cluster
-                .awaitLeader(Scene.HEAL)
+                .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                 .client()
                 .cluster(CALL)
                 .members(MembersRequest.getDefaultInstance())

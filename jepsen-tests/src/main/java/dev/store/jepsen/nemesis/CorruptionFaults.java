@@ -22,16 +22,16 @@ import java.util.stream.Stream;
  * <p>The other nodes are in sync first, so they have all the data that the corruption destroys. The node must then
  * either recover by itself or exit with an error. If it exits, it is replaced, as its error message advises.
  */
-final class FileHarm {
+final class CorruptionFaults {
     private static final int BLOCK = 4096;
 
-    private FileHarm() {}
+    private CorruptionFaults() {}
 
     private interface Damage {
         String to(RandomAccessFile file, long length) throws IOException;
     }
 
-    static String flip(Scene scene) {
+    static String flip(FaultContext scene) {
         return damage(scene, DataFile.any(scene.random()), (file, length) -> {
             long at = scene.random().nextLong(length);
             int count = 1 + scene.random().nextInt(4);
@@ -45,7 +45,7 @@ final class FileHarm {
         });
     }
 
-    static String zero(Scene scene) {
+    static String zero(FaultContext scene) {
         return damage(scene, DataFile.any(scene.random()), (file, length) -> {
             long at = scene.random().nextLong(length) / BLOCK * BLOCK;
             file.seek(at);
@@ -54,7 +54,7 @@ final class FileHarm {
         });
     }
 
-    static String truncate(Scene scene) {
+    static String truncate(FaultContext scene) {
         return damage(scene, DataFile.any(scene.random()), (file, length) -> {
             long to = scene.random().nextLong(length);
             file.setLength(to);
@@ -66,7 +66,7 @@ final class FileHarm {
      * Simulates a partial write of the last record of the open log segment. Zeros follow, since the file is
      * preallocated.
      */
-    static String tearLog(Scene scene) {
+    static String tearLog(FaultContext scene) {
         return damage(scene, DataFile.OPEN_LOG, (file, length) -> {
             long end = written(file, length);
             long torn = 1 + scene.random().nextLong(Math.min(64, Math.max(1, end - 16)));
@@ -76,20 +76,20 @@ final class FileHarm {
         });
     }
 
-    private static String damage(Scene scene, DataFile kind, Damage damage) {
+    private static String damage(FaultContext scene, DataFile kind, Damage damage) {
         Cluster cluster = scene.cluster();
         Node victim = scene.anyNode();
         victim.kill();
-        cluster.awaitReady(Scene.HEAL);
+        cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
         Path file = kind.choose(victim.data(), scene.random())
                 .or(() -> DataFile.OPEN_LOG.choose(victim.data(), scene.random()))
                 .orElseThrow(() -> new HarnessException("no " + kind + " in " + victim.data()));
-        String done = hurt(file, damage);
+        String done = corrupt(file, damage);
         victim.start();
-        return victim.data().relativize(file) + ": " + done + "; " + comesBack(cluster, victim);
+        return victim.data().relativize(file) + ": " + done + "; " + awaitRecovery(cluster, victim);
     }
 
-    private static String hurt(Path path, Damage damage) {
+    private static String corrupt(Path path, Damage damage) {
         try {
             byte[] before = Files.readAllBytes(path);
             String done;
@@ -116,14 +116,14 @@ final class FileHarm {
     /** Restarts a node that has shut itself down, and replaces it if it does not recover. */
     static String restart(Cluster cluster, Node node) {
         node.start();
-        return comesBack(cluster, node);
+        return awaitRecovery(cluster, node);
     }
 
     /** Waits until the node serves requests or exits. Replaces it if it exits or cannot read all of its data. */
-    private static String comesBack(Cluster cluster, Node victim) {
+    private static String awaitRecovery(Cluster cluster, Node victim) {
         long revision =
-                cluster.awaitLeader(Scene.HEAL).client().status().getHeader().getRevision();
-        boolean back = Await.value(Scene.HEAL, victim + " to serve requests or exit", () -> {
+                cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT).client().status().getHeader().getRevision();
+        boolean back = Await.value(FaultContext.RECOVERY_TIMEOUT, victim + " to serve requests or exit", () -> {
             if (!victim.isRunning()) {
                 return Optional.of(false);
             }
@@ -132,16 +132,16 @@ final class FileHarm {
                     : Optional.empty();
         });
         if (back && readsAll(victim)) {
-            return Recovery.BY_ITSELF.words();
+            return Recovery.BY_ITSELF.phrase();
         }
         if (victim.isRunning()) {
             victim.kill();
-            Members.replace(cluster, victim);
-            return Recovery.UNREADABLE.words() + "; replaced";
+            MembershipChanges.replace(cluster, victim);
+            return Recovery.UNREADABLE.phrase() + "; replaced";
         }
-        int code = victim.awaitExit(Scene.HEAL);
-        Members.replace(cluster, victim);
-        return Recovery.STOPPED.words() + " " + code + "; replaced";
+        int code = victim.awaitExit(FaultContext.RECOVERY_TIMEOUT);
+        MembershipChanges.replace(cluster, victim);
+        return Recovery.STOPPED.phrase() + " " + code + "; replaced";
     }
 
     private static boolean readsAll(Node node) {
@@ -177,11 +177,11 @@ final class FileHarm {
         WAL("/db/", "\\d+\\.log"),
         SNAPSHOT("/snapshots/", ".*");
 
-        private final String folder;
+        private final String directory;
         private final String pattern;
 
-        DataFile(String folder, String pattern) {
-            this.folder = folder;
+        DataFile(String directory, String pattern) {
+            this.directory = directory;
             this.pattern = pattern;
         }
 
@@ -192,7 +192,7 @@ final class FileHarm {
         Optional<Path> choose(Path data, java.util.Random random) {
             try (Stream<Path> all = Files.walk(data)) {
                 List<Path> found = all.filter(Files::isRegularFile)
-                        .filter(path -> path.toString().contains(folder))
+                        .filter(path -> path.toString().contains(directory))
                         .filter(path -> path.getFileName().toString().matches(pattern))
                         .sorted()
                         .toList();

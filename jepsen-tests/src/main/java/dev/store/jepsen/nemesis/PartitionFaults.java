@@ -10,27 +10,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Network partitions and packet loss. The count of dropped packets is the evidence that a fault took effect. */
-final class CutHarm {
+final class PartitionFaults {
     private static final int FLAPS = 8;
     private static final int LOSS_PERCENT = 20;
 
-    private CutHarm() {}
+    private PartitionFaults() {}
 
-    static String leader(Scene scene) {
+    static String leader(FaultContext scene) {
         Node leader = scene.cluster().leader();
         List<Node> others = new ArrayList<>(scene.cluster().live());
         others.remove(leader);
-        return cut(scene, () -> separate(scene, List.of(leader), others), () -> scene.anotherLeads(leader));
+        return cut(scene, () -> separate(scene, List.of(leader), others), () -> scene.awaitNewLeader(leader));
     }
 
-    static String one(Scene scene) {
+    static String one(FaultContext scene) {
         Node victim = scene.anyNode();
         List<Node> others = new ArrayList<>(scene.cluster().live());
         others.remove(victim);
         return cut(scene, () -> separate(scene, List.of(victim), others), () -> victim.name() + " was isolated");
     }
 
-    static String halves(Scene scene) {
+    static String halves(FaultContext scene) {
         Node leader = scene.cluster().leader();
         List<Node> others = scene.shuffled();
         others.remove(leader);
@@ -38,19 +38,19 @@ final class CutHarm {
         List<Node> minority = new ArrayList<>(others.subList(0, smaller - 1));
         minority.add(leader);
         List<Node> majority = others.subList(smaller - 1, others.size());
-        return cut(scene, () -> separate(scene, minority, majority), () -> scene.anotherLeads(leader));
+        return cut(scene, () -> separate(scene, minority, majority), () -> scene.awaitNewLeader(leader));
     }
 
     /**
      * Jepsen's majorities ring: nodes form a circle, and each reaches only the nearest neighbors that give it a
      * majority.
      */
-    static String ring(Scene scene) {
+    static String ring(FaultContext scene) {
         List<Node> circle = scene.shuffled();
         return circle.size() == 3 ? bridge(scene, circle) : ring(scene, circle);
     }
 
-    private static String ring(Scene scene, List<Node> circle) {
+    private static String ring(FaultContext scene, List<Node> circle) {
         int size = circle.size();
         int near = size / 4;
         return cut(
@@ -65,7 +65,7 @@ final class CutHarm {
                         }
                     }
                 },
-                () -> "each of " + ProcessHarm.names(circle) + " could reach only its neighbors");
+                () -> "each of " + ProcessFaults.names(circle) + " could reach only its neighbors");
     }
 
     /**
@@ -73,7 +73,7 @@ final class CutHarm {
      * are all neighbors. One of the two is the leader, because followers do not communicate and would not notice a
      * partition.
      */
-    private static String bridge(Scene scene, List<Node> three) {
+    private static String bridge(FaultContext scene, List<Node> three) {
         Node leader = scene.cluster().leader();
         List<Node> followers = new ArrayList<>(three);
         followers.remove(leader);
@@ -85,17 +85,17 @@ final class CutHarm {
                         + followers.get(1).name());
     }
 
-    static String oneWay(Scene scene) {
+    static String oneWay(FaultContext scene) {
         Node leader = scene.cluster().leader();
         return cut(
                 scene,
                 () -> scene.cluster().live().stream()
                         .filter(node -> node != leader)
                         .forEach(node -> network(scene).cut(leader, node)),
-                () -> scene.anotherLeads(leader));
+                () -> scene.awaitNewLeader(leader));
     }
 
-    static String flapping(Scene scene) {
+    static String flapping(FaultContext scene) {
         Node victim = scene.cluster().leader();
         List<Node> others = new ArrayList<>(scene.cluster().live());
         others.remove(victim);
@@ -103,17 +103,17 @@ final class CutHarm {
         try {
             for (int i = 0; i < FLAPS; i++) {
                 separate(scene, List.of(victim), others);
-                scene.last(100, 1_200);
+                scene.sleepBetween(100, 1_200);
                 network(scene).heal();
-                scene.last(50, 600);
+                scene.sleepBetween(50, 600);
             }
         } finally {
             network(scene).heal();
         }
-        return dropProof(scene, before) + ", " + victim.name() + " was isolated " + FLAPS + " times";
+        return dropEvidence(scene, before) + ", " + victim.name() + " was isolated " + FLAPS + " times";
     }
 
-    static String lossy(Scene scene) {
+    static String lossy(FaultContext scene) {
         return cut(
                 scene,
                 () -> {
@@ -135,19 +135,19 @@ final class CutHarm {
         String await();
     }
 
-    private static String cut(Scene scene, Runnable how, Effect effect) {
+    private static String cut(FaultContext scene, Runnable how, Effect effect) {
         long before = dropped(scene);
         try {
-            scene.moments().during(how);
+            scene.times().during(how);
             String seen = effect.await();
-            scene.last(500, 3_500);
-            return dropProof(scene, before) + ", " + seen;
+            scene.sleepBetween(500, 3_500);
+            return dropEvidence(scene, before) + ", " + seen;
         } finally {
             network(scene).heal();
         }
     }
 
-    static void separate(Scene scene, List<Node> some, List<Node> others) {
+    static void separate(FaultContext scene, List<Node> some, List<Node> others) {
         for (Node a : some) {
             for (Node b : others) {
                 network(scene).cut(a, b);
@@ -156,7 +156,7 @@ final class CutHarm {
         }
     }
 
-    private static String dropProof(Scene scene, long before) {
+    private static String dropEvidence(FaultContext scene, long before) {
         long now = dropped(scene);
         if (now == before) {
             throw new IneffectiveFaultException("no packet was dropped: the fault had no effect");
@@ -164,13 +164,13 @@ final class CutHarm {
         return (now - before) + " packets dropped";
     }
 
-    static long dropped(Scene scene) {
+    static long dropped(FaultContext scene) {
         return scene.cluster().live().stream()
                 .mapToLong(network(scene)::dropped)
                 .sum();
     }
 
-    static NamespaceNetwork network(Scene scene) {
+    static NamespaceNetwork network(FaultContext scene) {
         return scene.cluster()
                 .namespaces()
                 .orElseThrow(() -> new HarnessException("the nodes are not in network namespaces"));

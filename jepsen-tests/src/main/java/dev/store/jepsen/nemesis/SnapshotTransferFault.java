@@ -10,24 +10,24 @@ import java.time.Duration;
 import java.util.List;
 
 /** A fault that forces a follower to catch up from a snapshot, and kills it while it does. */
-final class SnapshotHarm {
+final class SnapshotTransferFault {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final int VALUE = 64 * 1024;
     private static final int KEYS = 40;
 
-    private SnapshotHarm() {}
+    private SnapshotTransferFault() {}
 
-    static String killInTheMiddle(Scene scene) {
+    static String killInTheMiddle(FaultContext scene) {
         List<Node> followers = scene.cluster().followers();
         Node follower = followers.get(scene.random().nextInt(followers.size()));
         long applied = follower.client().status().getLog().getAppliedIndex();
         follower.kill();
-        Node leader = scene.cluster().awaitLeader(Scene.HEAL);
-        long first = writeUntilTheLogIsCut(leader, applied);
+        Node leader = scene.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT);
+        long first = writeUntilLogIsPurged(leader, applied);
         int kills = 1 + scene.random().nextInt(3);
         for (int i = 0; i < kills; i++) {
             follower.start();
-            scene.last(300, 2_500);
+            scene.sleepBetween(300, 2_500);
             follower.kill();
         }
         follower.start();
@@ -36,10 +36,10 @@ final class SnapshotHarm {
     }
 
     /** Writes until the leader has purged entries that the follower lacks, which makes a snapshot necessary. */
-    private static long writeUntilTheLogIsCut(Node leader, long applied) {
+    private static long writeUntilLogIsPurged(Node leader, long applied) {
         ByteString value = ByteString.copyFrom(new byte[VALUE]);
         int[] number = {0};
-        Await.until(Scene.HEAL, "the log of " + leader + " to start after index " + applied, () -> {
+        Await.until(FaultContext.RECOVERY_TIMEOUT, "the log of " + leader + " to start after index " + applied, () -> {
             for (int i = 0; i < 10; i++) {
                 put(leader, "filler/" + number[0]++ % KEYS, value);
             }

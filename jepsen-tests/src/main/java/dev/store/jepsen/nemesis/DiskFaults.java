@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Full disks and power losses. */
-final class DiskHarm {
+final class DiskFaults {
     private static final long MIB = 1024 * 1024;
 
-    private DiskHarm() {}
+    private DiskFaults() {}
 
-    static String fill(Scene scene) {
+    static String fill(FaultContext scene) {
         Node victim = scene.anyNode();
         victim.disk().fill();
         try {
@@ -19,33 +19,33 @@ final class DiskHarm {
             if (free > MIB) {
                 throw new IneffectiveFaultException(free + " bytes free on " + victim + ": the fault had no effect");
             }
-            scene.last(3_000, 6_000);
+            scene.sleepBetween(3_000, 6_000);
             return victim.name() + " had " + free + " bytes free, and "
                     + (victim.isRunning() ? "is running" : "has exited");
         } finally {
             victim.disk().free();
-            scene.last(500, 1_000);
+            scene.sleepBetween(500, 1_000);
             if (!victim.isRunning()) {
                 victim.start();
             }
         }
     }
 
-    static String powerLossOfOne(Scene scene) {
+    static String powerLossOfOne(FaultContext scene) {
         return losePower(scene, List.of(scene.anyNode()));
     }
 
-    static String powerLossOfAll(Scene scene) {
+    static String powerLossOfAll(FaultContext scene) {
         return losePower(scene, scene.cluster().live());
     }
 
-    private static String losePower(Scene scene, List<Node> victims) {
-        scene.moments().during(() -> victims.parallelStream().forEach(Node::kill));
-        String proof = victims.stream()
+    private static String losePower(FaultContext scene, List<Node> victims) {
+        scene.times().during(() -> victims.parallelStream().forEach(Node::kill));
+        String evidence = victims.stream()
                 .map(node -> node.name() + ": " + node.losePower())
                 .collect(Collectors.joining("; "));
-        scene.last(0, 1_000);
+        scene.sleepBetween(0, 1_000);
         victims.forEach(Node::start);
-        return proof;
+        return evidence;
     }
 }

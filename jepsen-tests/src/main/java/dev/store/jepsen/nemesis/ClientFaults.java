@@ -29,11 +29,11 @@ import java.util.concurrent.TimeUnit;
  * <p>These clients are not in the history, so this class checks the results itself. A dead client's lock must pass to
  * the next owner, but not before its lease expires. A slow watcher must receive every event.
  */
-final class ClientHarm {
+final class ClientFaults {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final int TTL_SECONDS = 3;
-    private static final Duration NEXT_WAITS = Duration.ofSeconds(30);
-    private static final String PATIENCE = "1m";
+    private static final Duration NEXT_OWNER_WAIT = Duration.ofSeconds(30);
+    private static final String TIMEOUT = "1m";
     private static final String NEXT = "the-next";
 
     /**
@@ -45,25 +45,25 @@ final class ClientHarm {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[64 * 1024]);
     private static final String KEY = "filler/slow";
 
-    private ClientHarm() {}
+    private ClientFaults() {}
 
-    static String kill(Scene scene) {
+    static String kill(FaultContext scene) {
         String lock = "client/" + scene.random().nextInt(1_000_000);
         try (ClientProcess owner = ClientProcess.start(
-                        scene.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", PATIENCE);
+                        scene.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", TIMEOUT);
                 ClientProcess watcher = ClientProcess.start(
-                        scene.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", PATIENCE)) {
+                        scene.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", TIMEOUT)) {
             owner.await(
-                    Scene.HEAL, lock + " to be held", () -> holder(scene, lock).isPresent());
-            watcher.await(Scene.HEAL, "a watch", () -> WatchOutput.begun(watcher.lines()));
-            LockHolder held = Await.value(Scene.HEAL, "the owner of " + lock, () -> holder(scene, lock));
+                    FaultContext.RECOVERY_TIMEOUT, lock + " to be held", () -> holder(scene, lock).isPresent());
+            watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
+            LockHolder held = Await.value(FaultContext.RECOVERY_TIMEOUT, "the owner of " + lock, () -> holder(scene, lock));
 
             TimeLeft left = timeLeft(scene, held);
             owner.kill();
             watcher.kill();
 
             LockResponse next =
-                    Await.value(Scene.HEAL, lock + " to be granted to another owner", () -> lockNext(scene, lock));
+                    Await.value(FaultContext.RECOVERY_TIMEOUT, lock + " to be granted to another owner", () -> lockNext(scene, lock));
             Duration after = Duration.ofNanos(System.nanoTime() - left.askedNanos());
             if (after.compareTo(left.time()) < 0) {
                 throw new HarnessException(lock + " was granted to another owner after " + after.toMillis()
@@ -81,32 +81,32 @@ final class ClientHarm {
         }
     }
 
-    static String stall(Scene scene) {
+    static String stall(FaultContext scene) {
         try (ClientProcess watcher =
-                ClientProcess.start(scene.cluster(), "watch", KEY, "-o", "json", "--timeout", PATIENCE)) {
-            watcher.await(Scene.HEAL, "a watch", () -> WatchOutput.begun(watcher.lines()));
+                ClientProcess.start(scene.cluster(), "watch", KEY, "-o", "json", "--timeout", TIMEOUT)) {
+            watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
             List<Long> written = new ArrayList<>();
             written.add(put(scene));
-            watcher.await(Scene.HEAL, "revision " + written.get(0), () -> !told(watcher)
+            watcher.await(FaultContext.RECOVERY_TIMEOUT, "revision " + written.get(0), () -> !receivedRevisions(watcher)
                     .isEmpty());
 
             watcher.pause();
-            int before = told(watcher).size();
+            int before = receivedRevisions(watcher).size();
             for (int i = 0; i < UNREAD; i++) {
                 written.add(put(scene));
             }
-            scene.last(0, 2_000);
-            if (told(watcher).size() != before) {
+            scene.sleepBetween(0, 2_000);
+            if (receivedRevisions(watcher).size() != before) {
                 throw new IneffectiveFaultException(watcher + " printed output while paused: the fault had no effect");
             }
             watcher.resume();
 
             long last = written.get(written.size() - 1);
             Await.until(
-                    Scene.HEAL,
+                    FaultContext.RECOVERY_TIMEOUT,
                     "revision " + last + " from " + watcher,
-                    () -> WatchOutput.last(told(watcher)) >= last || !watcher.isRunning());
-            return WatchOutput.judge(watcher.toString(), written, watcher.lines())
+                    () -> WatchOutput.last(receivedRevisions(watcher)) >= last || !watcher.isRunning());
+            return WatchOutput.check(watcher.toString(), written, watcher.lines())
                     + " after being paused during " + UNREAD + " writes of " + VALUE.size()
                     + " bytes";
         }
@@ -115,11 +115,11 @@ final class ClientHarm {
     /** A lower bound on a lease's remaining time, counted from just before the request for it was sent. */
     private record TimeLeft(long askedNanos, Duration time) {}
 
-    private static TimeLeft timeLeft(Scene scene, LockHolder held) {
+    private static TimeLeft timeLeft(FaultContext scene, LockHolder held) {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setLeaseId(held.getLeaseId())
                 .build();
-        return Await.value(Scene.HEAL, "the remaining TTL of " + held, () -> {
+        return Await.value(FaultContext.RECOVERY_TIMEOUT, "the remaining TTL of " + held, () -> {
             long asked = System.nanoTime();
             try {
                 long ms =
@@ -134,16 +134,16 @@ final class ClientHarm {
         });
     }
 
-    private static List<Long> told(ClientProcess watcher) {
+    private static List<Long> receivedRevisions(ClientProcess watcher) {
         return WatchOutput.revisions(watcher.lines());
     }
 
-    private static long put(Scene scene) {
+    private static long put(FaultContext scene) {
         PutRequest request = PutRequest.newBuilder()
                 .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(KEY)).setValue(VALUE))
                 .build();
         return Await.value(
-                Scene.HEAL,
+                FaultContext.RECOVERY_TIMEOUT,
                 "a put of " + KEY,
                 () -> Optional.of(scene.anyNode()
                         .client()
@@ -153,7 +153,7 @@ final class ClientHarm {
                         .getRevision()));
     }
 
-    private static Optional<LockHolder> holder(Scene scene, String lock) {
+    private static Optional<LockHolder> holder(FaultContext scene, String lock) {
         return locks(scene, CALL)
                 .describeLock(DescribeLockRequest.newBuilder().setName(lock).build())
                 .getHoldersList()
@@ -161,30 +161,30 @@ final class ClientHarm {
                 .findFirst();
     }
 
-    private static Optional<LockResponse> lockNext(Scene scene, String lock) {
-        return Optional.of(locks(scene, NEXT_WAITS.plus(CALL))
+    private static Optional<LockResponse> lockNext(FaultContext scene, String lock) {
+        return Optional.of(locks(scene, NEXT_OWNER_WAIT.plus(CALL))
                 .lock(LockRequest.newBuilder()
                         .setName(lock)
                         .setOwner(NEXT)
                         .setMode(LockMode.LOCK_MODE_EXCLUSIVE)
-                        .setTtlMs(NEXT_WAITS.toMillis())
-                        .setWaitMs(NEXT_WAITS.toMillis())
+                        .setTtlMs(NEXT_OWNER_WAIT.toMillis())
+                        .setWaitMs(NEXT_OWNER_WAIT.toMillis())
                         .build()));
     }
 
-    private static void unlock(Scene scene, String lock, LockResponse held) {
+    private static void unlock(FaultContext scene, String lock, LockResponse held) {
         UnlockRequest request = UnlockRequest.newBuilder()
                 .setName(lock)
                 .setOwner(NEXT)
                 .setLeaseId(held.getLeaseId())
                 .setToken(held.getToken())
                 .build();
-        Await.until(Scene.HEAL, "a response to the unlock of " + lock, () -> locks(scene, CALL)
+        Await.until(FaultContext.RECOVERY_TIMEOUT, "a response to the unlock of " + lock, () -> locks(scene, CALL)
                 .unlock(request)
                 .isInitialized());
     }
 
-    private static LocksGrpc.LocksBlockingStub locks(Scene scene, Duration deadline) {
+    private static LocksGrpc.LocksBlockingStub locks(FaultContext scene, Duration deadline) {
         return LocksGrpc.newBlockingStub(scene.anyNode().client().channel())
                 .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -8,29 +8,29 @@ import java.time.Duration;
 import java.util.List;
 
 /** Leadership transfers and membership changes. */
-final class MemberHarm {
+final class MembershipFaults {
     /** The name of the extra node that is added and removed. */
-    static final String FURTHER = "n9";
+    static final String EXTRA_NODE = "n9";
 
     private static final Duration CALL = Duration.ofSeconds(10);
 
-    private MemberHarm() {}
+    private MembershipFaults() {}
 
-    static String transfer(Scene scene) {
+    static String transfer(FaultContext scene) {
         Node before = scene.cluster().leader();
         List<Node> others = scene.shuffled();
         others.remove(before);
         lead(scene, others.get(0));
-        return scene.anotherLeads(before);
+        return scene.awaitNewLeader(before);
     }
 
     /** Transfers leadership to a node. */
-    static void lead(Scene scene, Node chosen) {
+    static void lead(FaultContext scene, Node chosen) {
         // The transfer is rejected until the chosen node has caught up.
-        Await.until(Scene.HEAL, "a transfer of leadership to " + chosen, () -> {
-            if (scene.cluster().awaitLeader(Scene.HEAL) != chosen) {
+        Await.until(FaultContext.RECOVERY_TIMEOUT, "a transfer of leadership to " + chosen, () -> {
+            if (scene.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT) != chosen) {
                 return scene.cluster()
-                        .awaitLeader(Scene.HEAL)
+                        .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                         .client()
                         .cluster(CALL)
                         .transferLeadership(TransferLeadershipRequest.newBuilder()
@@ -42,28 +42,28 @@ final class MemberHarm {
         });
     }
 
-    static String replace(Scene scene) {
+    static String replace(FaultContext scene) {
         Cluster cluster = scene.cluster();
         Node victim = scene.anyNode();
         long pid = victim.pid();
         victim.kill();
-        cluster.awaitReady(Scene.HEAL);
-        Members.replace(cluster, victim);
+        cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        MembershipChanges.replace(cluster, victim);
         return "process " + pid + " was killed, " + victim.name() + " rejoined as a voter with an empty data directory";
     }
 
-    static String addAndRemove(Scene scene) {
+    static String addAndRemove(FaultContext scene) {
         Cluster cluster = scene.cluster();
-        Node further = cluster.nodes().stream()
-                .filter(node -> node.name().equals(FURTHER))
+        Node extra = cluster.nodes().stream()
+                .filter(node -> node.name().equals(EXTRA_NODE))
                 .findFirst()
-                .orElseGet(() -> cluster.newJoiner(FURTHER));
-        further.wipe();
-        further.start();
-        Members.join(cluster, further);
-        scene.last(500, 2_000);
-        Members.remove(cluster, further);
-        int code = further.awaitExit(Scene.HEAL);
-        return FURTHER + " became a voter, was removed and exited with code " + code;
+                .orElseGet(() -> cluster.newJoiner(EXTRA_NODE));
+        extra.wipe();
+        extra.start();
+        MembershipChanges.join(cluster, extra);
+        scene.sleepBetween(500, 2_000);
+        MembershipChanges.remove(cluster, extra);
+        int code = extra.awaitExit(FaultContext.RECOVERY_TIMEOUT);
+        return EXTRA_NODE + " became a voter, was removed and exited with code " + code;
     }
 }

@@ -16,10 +16,10 @@ import java.util.Random;
  *
  * @param cluster the cluster, which is healthy when a fault begins
  * @param random the source of all random choices
- * @param moments records when the fault is injected
+ * @param times records when the fault is injected
  */
-record Scene(Cluster cluster, Random random, Moments moments) {
-    static final Duration HEAL = Duration.ofSeconds(90);
+record FaultContext(Cluster cluster, Random random, FaultTimes times) {
+    static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
     Node anyNode() {
         List<Node> live = cluster.live();
@@ -39,21 +39,21 @@ record Scene(Cluster cluster, Random random, Moments moments) {
     }
 
     /** Keeps a fault active by sleeping for a random time in this range. */
-    void last(int fromMs, int toMs) {
+    void sleepBetween(int fromMs, int toMs) {
         Await.sleep(Duration.ofMillis(fromMs + random.nextInt(toMs - fromMs)));
     }
 
     /** Waits until a different node is the leader, and returns a description for the fault log. */
-    String anotherLeads(Node before) {
-        Node now = Await.value(HEAL, "a leader other than " + before, () -> {
-            Node found = cluster.awaitLeader(HEAL);
+    String awaitNewLeader(Node before) {
+        Node now = Await.value(RECOVERY_TIMEOUT, "a leader other than " + before, () -> {
+            Node found = cluster.awaitLeader(RECOVERY_TIMEOUT);
             return found == before ? Optional.empty() : Optional.of(found);
         });
         return now.name() + " is the leader instead of " + before.name();
     }
 
     /** Whether the node responds to a status request. */
-    static boolean answers(Node node) {
+    static boolean responds(Node node) {
         try {
             return node.client().status().isInitialized();
         } catch (StatusRuntimeException e) {
