@@ -36,19 +36,19 @@ class BackupIT {
     private final KvProcess process = new KvProcess(SharedCluster.newRecorder(), CALL);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aSavedClusterComesBackWholeAsANewClusterOfThree(Cluster cluster) {
+    void aBackupIsRestoredCompletelyAsANewThreeNodeCluster(Cluster cluster) {
         for (int i = 0; i < 50; i++) {
             process.writeUntilAcknowledged(cluster.leader(), "backup/" + i % 20, "value " + i);
         }
         LeaseProcess owner = new LeaseProcess(new HistoryRecorder(), "backup/leased");
         owner.grant(cluster.leader(), LEASE_MS);
         long revision = ThreeProcessesIT.revision(cluster);
-        Path file = folder.resolve("backup.store");
+        Path file = directory.resolve("backup.store");
         StoreCommand store =
-                new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
+                new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
 
         run(store, "snapshot", "save", file.toString());
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {

@@ -38,7 +38,7 @@ class DiskSpaceIT {
 
     @Test
     @Tag("long")
-    void theSpaceOfOverwrittenValuesComesBackByItself() {
+    void theSpaceOfOverwrittenValuesIsReclaimedAutomatically() {
         try (Cluster cluster = Cluster.start(1, Map.of("history.keep-time", "0s"));
                 StoreClient client = StoreClient.builder()
                         .endpoints(cluster.endpoints())
@@ -74,7 +74,7 @@ class DiskSpaceIT {
     }
 
     @Test
-    void aDiskThatIsNearlyFullIsToldAndRefusedBeforeItStopsTheMember() {
+    void aNearlyFullDiskIsReportedAndRejectsWritesBeforeTheMemberCrashes() {
         assertTrue(SimulatedDisk.unavailableReason().isEmpty(), SimulatedDisk.unavailableReason());
         ClusterSpec layout = new ClusterSpec(1, Map.of(), false, true, false, false, List.of(), null);
         try (Cluster cluster = Cluster.start(layout);
@@ -120,10 +120,10 @@ class DiskSpaceIT {
     }
 
     /** Returns the total size of all files. A file with several hard links counts once, as it does on disk. */
-    private static long bytes(Path folder) {
+    private static long bytes(Path directory) {
         Set<Object> counted = new HashSet<>();
         long[] bytes = {0};
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             files.filter(Files::isRegularFile).forEach(file -> {
                 try {
                     Map<String, Object> attributes = Files.readAttributes(file, "unix:ino,size");

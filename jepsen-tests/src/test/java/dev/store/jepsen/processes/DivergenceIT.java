@@ -31,10 +31,10 @@ class DivergenceIT {
     private final KvProcess process = new KvProcess(SharedCluster.newRecorder(), Duration.ofSeconds(10));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aMemberThatComputesSomethingElseTakesItselfOutAndStaysOut(Cluster cluster) throws Exception {
+    void aDivergedMemberShutsDownAndRefusesToRestart(Cluster cluster) throws Exception {
         process.writeUntilAcknowledged(cluster.leader(), "divergence/k", "what-everybody-has");
         Node odd = cluster.followers().get(0);
         cluster.awaitReady(Await.TIMEOUT);
@@ -92,12 +92,12 @@ class DivergenceIT {
      * the distribution's library.
      */
     private void corrupt(Node node, String from, String to) throws IOException, InterruptedException {
-        Path source = folder.resolve("ReplaceInStorage.java");
+        Path source = directory.resolve("ReplaceInStorage.java");
         try (var resource = DivergenceIT.class.getResourceAsStream("/ReplaceInStorage.java.txt")) {
             assertThat(resource).isNotNull();
             Files.copy(resource, source);
         }
-        File output = folder.resolve("output").toFile();
+        File output = directory.resolve("output").toFile();
         Process replacing = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djava.io.tmpdir=" + node.temporary(),

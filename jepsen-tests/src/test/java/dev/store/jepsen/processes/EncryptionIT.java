@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_800)
 class EncryptionIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aRunningClusterIsEncryptedAndGetsAnotherCaWithoutAFailedCall() throws Exception {
@@ -33,9 +33,9 @@ class EncryptionIT {
         writeNode(ca);
         Map<String, String> settings = Map.of(
                 "tls.mode", "off",
-                "tls.certificate", folder.resolve("node.crt").toString(),
-                "tls.key", folder.resolve("node.key").toString(),
-                "tls.authorities", folder.resolve("ca.crt").toString());
+                "tls.certificate", directory.resolve("node.crt").toString(),
+                "tls.key", directory.resolve("node.key").toString(),
+                "tls.authorities", directory.resolve("ca.crt").toString());
         try (Cluster cluster = Cluster.start(3, settings);
                 StoreClient plain = client(cluster, false);
                 StoreClient encrypted = client(cluster, true)) {
@@ -68,7 +68,7 @@ class EncryptionIT {
 
     private StoreClient client(Cluster cluster, boolean encrypted) {
         var builder = StoreClient.builder().endpoints(cluster.endpoints()).timeout(Duration.ofMinutes(1));
-        return (encrypted ? builder.authorities(folder.resolve("ca.crt")) : builder).build();
+        return (encrypted ? builder.authorities(directory.resolve("ca.crt")) : builder).build();
     }
 
     private static void restart(Cluster cluster, String mode) {
@@ -109,7 +109,7 @@ class EncryptionIT {
 
     /** Replaces a file atomically, because the nodes may read it at any time. */
     private void write(String file, String text) throws IOException {
-        Path next = Files.writeString(folder.resolve("next"), text);
-        Files.move(next, folder.resolve(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Path next = Files.writeString(directory.resolve("next"), text);
+        Files.move(next, directory.resolve(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }

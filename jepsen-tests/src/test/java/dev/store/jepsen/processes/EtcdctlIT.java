@@ -8,8 +8,8 @@ import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StoreCommand;
-import dev.store.jepsen.processes.ForeignCommand.Result;
-import dev.store.jepsen.processes.ForeignCommand.Running;
+import dev.store.jepsen.processes.ExternalCommand.Result;
+import dev.store.jepsen.processes.ExternalCommand.Running;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +33,14 @@ class EtcdctlIT {
     private static Optional<Path> program = Optional.empty();
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ForeignCommand etcdctl;
+    private ExternalCommand etcdctl;
     private String name;
 
     @BeforeAll
     static void find() {
-        program = ForeignCommand.find("etcdctl").findFirst();
+        program = ExternalCommand.find("etcdctl").findFirst();
         assertTrue(program.isPresent(), "etcdctl is not on the PATH (expected: the package etcd-client)");
     }
 
@@ -50,10 +50,10 @@ class EtcdctlIT {
         name = test.getTestMethod().orElseThrow().getName();
     }
 
-    private ForeignCommand of(String endpoints) {
-        return new ForeignCommand(
+    private ExternalCommand of(String endpoints) {
+        return new ExternalCommand(
                 List.of(program.orElseThrow().toString()),
-                folder,
+                directory,
                 // Hashing the first passwords is slow on a busy machine.
                 Map.of("ETCDCTL_API", "3", "ETCDCTL_ENDPOINTS", endpoints, "ETCDCTL_DIAL_TIMEOUT", "30s"));
     }
@@ -90,7 +90,7 @@ class EtcdctlIT {
                 .contains(name + "/b")
                 .doesNotContain(name + "/a");
         StoreCommand store =
-                new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
+                new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
         assertThat(store.run("get", name + "/a").output()).contains("2");
         assertThat(ok("del", name + "/", "--prefix", "--prev-kv"))
                 .startsWith("2\n")
@@ -99,7 +99,7 @@ class EtcdctlIT {
     }
 
     @Test
-    void aTransactionIsTypedIn() {
+    void aTransactionIsReadFromStandardInput() {
         ok("put", name, "old");
         String input =
                 "value(\"" + name + "\") = \"old\"\n\nput " + name + " new\nget " + name + "\n\nget " + name + "\n\n";
@@ -112,7 +112,7 @@ class EtcdctlIT {
     }
 
     @Test
-    void aWatchShowsWhatWasAndWhatComes() {
+    void aWatchShowsPastAndNewEvents() {
         ok("put", name + "/a", "first");
         long from = revision();
         ok("del", name + "/a");
@@ -178,7 +178,7 @@ class EtcdctlIT {
         Node fourth = cluster.newJoiner("e4");
         try {
             fourth.start();
-            addOnceItAnswers(fourth, "--learner");
+            addOnceItResponses(fourth, "--learner");
             String id = idOf(fourth);
             Await.until(
                     Await.TIMEOUT,
@@ -198,7 +198,7 @@ class EtcdctlIT {
         Node fifth = cluster.newJoiner("e5");
         try {
             fifth.start();
-            addOnceItAnswers(fifth, "--command-timeout=60s");
+            addOnceItResponses(fifth, "--command-timeout=60s");
             Await.until(Await.TIMEOUT, "e5 to become a voter", () -> isListedAsVoter(fifth));
             assertThat(ok("member", "remove", idOf(fifth))).contains("removed");
         } finally {
@@ -208,7 +208,7 @@ class EtcdctlIT {
     }
 
     /** Retries the addition, because the leader cannot reach a new node until the node has opened its port. */
-    private void addOnceItAnswers(Node joiner, String option) {
+    private void addOnceItResponses(Node joiner, String option) {
         String url = "http://" + joiner.name() + "@" + joiner.raftEndpoint() + "?client=" + joiner.clientEndpoint();
         Await.until(
                 Await.TIMEOUT,
@@ -245,7 +245,7 @@ class EtcdctlIT {
      */
     @Test
     @Tag("long")
-    void itsCheckOfPerformanceComesToAVerdict() {
+    void checkPerfReachesAVerdict() {
         Result check = etcdctl.run("check", "perf", "--load=s", "--prefix=" + name + "/");
 
         assertThat(check.output())
@@ -259,17 +259,17 @@ class EtcdctlIT {
     @Test
     void aSnapshotThatIsSavedIsRestoredByStore(Cluster cluster) {
         ok("put", name, "1");
-        Path file = folder.resolve("saved.db");
-        ForeignCommand one = of(cluster.leader().clientEndpoint());
+        Path file = directory.resolve("saved.db");
+        ExternalCommand one = of(cluster.leader().clientEndpoint());
 
         Result saved = one.run("snapshot", "save", file.toString());
-        StoreCommand.Result restored = new StoreCommand(Distribution.find(), folder, Map.of())
+        StoreCommand.Result restored = new StoreCommand(Distribution.find(), directory, Map.of())
                 .run(
                         "snapshot",
                         "restore",
                         file.toString(),
                         "--cluster.name=restored",
-                        "--node.data=" + folder.resolve("restored"));
+                        "--node.data=" + directory.resolve("restored"));
 
         assertThat(saved.exitCode()).as(saved.output()).isZero();
         assertThat(restored.exitCode()).as(restored.output()).isZero();
@@ -277,7 +277,7 @@ class EtcdctlIT {
     }
 
     @Test
-    void endpointsTellTheirStateAndTheirHash() {
+    void endpointsReportTheirStatusAndHash() {
         assertThat(ok("endpoint", "health")).contains("is healthy");
         assertThat(ok("endpoint", "status").split("true", -1)).as("leaders").hasSize(2);
         assertThat(ok("endpoint", "hashkv").lines()).hasSize(3);
@@ -286,7 +286,7 @@ class EtcdctlIT {
     }
 
     @Test
-    void whatWasCompactedCannotBeReadOrWatched() {
+    void compactedRevisionsCannotBeReadOrWatched() {
         ok("put", name, "1");
         long old = revision();
         ok("put", name, "2");
@@ -312,14 +312,14 @@ class EtcdctlIT {
     }
 
     @Test
-    void theClusterAuthenticatesNobody() {
+    void authenticationIsOffByDefault() {
         assertThat(ok("user", "list")).isEmpty();
         assertThat(etcdctl.run("auth", "enable").output()).contains("etcdserver: root user does not exist");
         assertThat(etcdctl.run("--user=root:x", "get", name).output()).contains("authentication is not enabled");
     }
 
     @Test
-    void usersAndRolesDecideOnceTheyAreEnabled() {
+    void usersAndRolesAreEnforcedOnceAuthIsEnabled() {
         ok("user", "add", "root:correct horse");
         ok("user", "add", "alice:battery staple");
         ok("role", "add", "reader-of-" + name);

@@ -59,7 +59,7 @@ class HungLeaderIT {
     }
 
     @Test
-    void oneThatHasNoRivalLeadsOnWhenItWakes() {
+    void aPausedLeaderWithoutARivalKeepsLeadingWhenItResumes() {
         try (Cluster cluster = Cluster.start(1, Map.of())) {
             Node node = cluster.awaitLeader(Await.TIMEOUT);
             long term = node.client().status().getHeader().getRaftTerm();

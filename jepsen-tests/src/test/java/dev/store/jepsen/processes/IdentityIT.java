@@ -41,10 +41,10 @@ class IdentityIT {
     private static final int UNAVAILABLE = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void anOldDiskACopyAndNewAddressesAreEachTakenForWhatTheyAre() throws IOException {
+    void anOldDiskACopyAndNewAddressesAreEachRecognized() throws IOException {
         try (Cluster cluster = Cluster.start(3, Map.of())) {
             Node leader = cluster.leader();
             Node replaced = cluster.followers().get(0);
@@ -56,7 +56,7 @@ class IdentityIT {
             Await.until(Await.TIMEOUT, "a put that the successor acknowledges", () -> put(leader.client(), "after"));
             leader.kill();
             replaced.kill();
-            anOldDiskDoesNotAnswerForItsSuccessor(replaced, oldDisk, third);
+            anOldDiskDoesNotResponseForItsSuccessor(replaced, oldDisk, third);
 
             leader.start();
             cluster.awaitReady(Await.TIMEOUT);
@@ -75,7 +75,7 @@ class IdentityIT {
         String endpoints = Stream.concat(Stream.of(node), cluster.live().stream())
                 .map(Node::clientEndpoint)
                 .collect(Collectors.joining(","));
-        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", endpoints));
+        StoreCommand store = new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", endpoints));
         succeeds(store, "member", "remove", node.name());
         node.configureToJoin();
         node.start();
@@ -97,7 +97,7 @@ class IdentityIT {
     }
 
     /** The old disk and the third node would form a majority that lacks acknowledged writes. */
-    private static void anOldDiskDoesNotAnswerForItsSuccessor(Node replaced, Path oldDisk, Node third)
+    private static void anOldDiskDoesNotResponseForItsSuccessor(Node replaced, Path oldDisk, Node third)
             throws IOException {
         Path successor = replaced.data().resolveSibling("successor");
         Files.move(replaced.data(), successor);

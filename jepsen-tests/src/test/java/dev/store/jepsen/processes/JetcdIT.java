@@ -92,7 +92,7 @@ class JetcdIT {
     }
 
     @Test
-    void aWatchTellsChangesFromARevisionOn() throws Exception {
+    void aWatchDeliversChangesFromARevisionOn() throws Exception {
         KV kv = client.getKVClient();
         long revision = done(kv.put(bytes(name), bytes("1"))).getHeader().getRevision();
         LinkedBlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
@@ -171,7 +171,7 @@ class JetcdIT {
     }
 
     @Test
-    void theMembersAreListedAndTellTheirState(Cluster cluster) throws Exception {
+    void theMembersAreListedAndReportTheirStatus(Cluster cluster) throws Exception {
         assertThat(done(client.getClusterClient().listMember()).getMembers())
                 .extracting(Member::getName)
                 .containsExactly("n1", "n2", "n3");

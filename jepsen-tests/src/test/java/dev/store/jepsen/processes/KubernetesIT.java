@@ -60,7 +60,7 @@ class KubernetesIT {
     private static final int SMALL_BYTES = 10_000;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static StoreCommand store;
     private static KubeApiServer api;
@@ -71,10 +71,10 @@ class KubernetesIT {
         threads = Executors.newCachedThreadPool();
         store = new StoreCommand(
                 Distribution.find(),
-                folder,
+                directory,
                 Map.of(
-                        "HOME", folder.resolve("home").toString(),
-                        "STORE_LOCAL_DIR", folder.resolve("cluster").toString(),
+                        "HOME", directory.resolve("home").toString(),
+                        "STORE_LOCAL_DIR", directory.resolve("cluster").toString(),
                         "PATH", System.getenv("PATH")));
         int port = StoreCommand.freeBasePort();
         shell("store cluster start --secure --wait 3m --base-port " + port);
@@ -86,7 +86,7 @@ class KubernetesIT {
         }
         List<String> flags = new ArrayList<>(List.of("--etcd-compaction-interval=30s"));
         Pattern.compile("--etcd-\\S+").matcher(command).results().forEach(flag -> flags.add(flag.group()));
-        api = new KubeApiServer(folder.resolve("cluster/certificates"), flags);
+        api = new KubeApiServer(directory.resolve("cluster/certificates"), flags);
     }
 
     @AfterAll
@@ -244,7 +244,7 @@ class KubernetesIT {
     /** Returns the number of the node. */
     private static String killLeader() throws IOException {
         Matcher leader = awaitStatus("(?m)^node(\\d) .* leader ");
-        String pid = Files.readString(folder.resolve("cluster/node" + leader.group(1) + "/pid"))
+        String pid = Files.readString(directory.resolve("cluster/node" + leader.group(1) + "/pid"))
                 .split("\\D", -1)[0];
         assertThat(ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly())
                 .isTrue();

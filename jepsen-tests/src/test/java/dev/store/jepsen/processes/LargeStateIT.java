@@ -74,7 +74,7 @@ class LargeStateIT {
     }
 
     @Test
-    void membersAreGivenTheStateUnderSteadyWritesAndNobodyElseStallsOrEnds() {
+    void membersCatchUpUnderSteadyWritesAndNoOtherMemberStallsOrCrashes() {
         String small = "wiped,added,replaced,paused";
         String all = PREPARED_KEYS == 0 ? small : "added,added,away,wiped,added,replaced,paused";
         List<Step> steps = Stream.of(System.getProperty("store.steps", all).split(",", -1))

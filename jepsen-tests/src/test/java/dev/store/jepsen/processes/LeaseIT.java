@@ -27,7 +27,7 @@ class LeaseIT {
     private final HistoryRecorder recorder = SharedCluster.newRecorder();
 
     @Test
-    void aLeaseLivesItsTimeAndEndsWithItsKeys(Cluster cluster) {
+    void aLeaseLastsItsTtlAndExpiresWithItsKeys(Cluster cluster) {
         LeaseProcess owner = new LeaseProcess(recorder, "lease/quiet");
         Node node = cluster.followers().get(0);
 
@@ -40,7 +40,7 @@ class LeaseIT {
     }
 
     @Test
-    void remainingTimeSurvivesAChangeOfLeaderAndNeverEndsEarly(Cluster cluster) {
+    void remainingTtlSurvivesALeaderChangeAndNeverExpiresEarly(Cluster cluster) {
         List<LeaseProcess> owners = new ArrayList<>();
         Node old = cluster.leader();
         Node follower = cluster.followers().get(0);
@@ -68,7 +68,7 @@ class LeaseIT {
     }
 
     @Test
-    void aLeaseThatIsKeptAliveOutlivesLeadersAndEndsWhenItsOwnerStops(Cluster cluster) {
+    void aLeaseThatIsKeptAliveOutlivesLeadersAndExpiresWhenItsOwnerStops(Cluster cluster) {
         LeaseProcess owner = new LeaseProcess(recorder, "lease/kept");
         owner.grant(cluster.leader(), 15_000);
 
@@ -93,8 +93,8 @@ class LeaseIT {
 
     private static void keepAliveUntilAcknowledged(LeaseProcess owner, Cluster cluster) {
         Optional<Long> ttl = Await.value(WAIT, "a keepalive of " + owner.key(), () -> {
-            Optional<Long> answer = owner.keepAlive(cluster.live().get(0), Duration.ofSeconds(2));
-            return answer.isPresent() ? Optional.of(answer) : Optional.empty();
+            Optional<Long> response = owner.keepAlive(cluster.live().get(0), Duration.ofSeconds(2));
+            return response.isPresent() ? Optional.of(response) : Optional.empty();
         });
         assertThat(ttl).contains(15_000L);
     }

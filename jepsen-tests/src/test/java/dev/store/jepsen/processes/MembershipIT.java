@@ -71,7 +71,7 @@ class MembershipIT {
     }
 
     @Test
-    void changesThatMakeNoSenseAreRefused(Cluster cluster) {
+    void invalidChangesAreRejected(Cluster cluster) {
         Node stranger = cluster.newJoiner("n9");
         try {
             assertThatThrownBy(() -> cluster.promote(stranger)).satisfies(code(ErrorCode.MEMBER_NOT_FOUND));

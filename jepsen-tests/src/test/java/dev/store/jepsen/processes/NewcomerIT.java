@@ -26,14 +26,14 @@ class NewcomerIT {
     private static final int ENDED_BY_INTERRUPT = 130;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void startsAClusterPutsGetsWatchesKillsANodeAndLosesNothing() throws IOException, InterruptedException {
         int base = StoreCommand.freeBasePort();
         String endpoints = "127.0.0.1:" + base + ",127.0.0.1:" + (base + 10) + ",127.0.0.1:" + (base + 20);
-        Path data = folder.resolve("cluster");
-        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", endpoints));
+        Path data = directory.resolve("cluster");
+        StoreCommand store = new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", endpoints));
         try {
             StoreCommand.Result started = cluster(store, "start", "--base-port", String.valueOf(base));
             assertThat(started.exitCode()).as(started.output()).isZero();
@@ -43,7 +43,7 @@ class NewcomerIT {
             assertThat(twice.exitCode()).as(twice.output()).isNotZero();
             assertThat(twice.output()).contains("is already running");
             StoreCommand.Result taken =
-                    store.run("cluster", "start", "--base-port", String.valueOf(base), "--dir", folder + "/other");
+                    store.run("cluster", "start", "--base-port", String.valueOf(base), "--dir", directory + "/other");
             assertThat(taken.exitCode()).as(taken.output()).isNotZero();
             assertThat(taken.output()).contains(String.valueOf(base)).contains("in use");
 
@@ -67,8 +67,8 @@ class NewcomerIT {
     }
 
     @Test
-    void aFolderThatCannotBeWrittenIsNamed() {
-        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of());
+    void aDirectoryThatCannotBeWrittenIsNamed() {
+        StoreCommand store = new StoreCommand(Distribution.find(), directory, Map.of());
 
         StoreCommand.Result result = store.run("cluster", "start", "--dir", "/proc/store");
 
@@ -77,8 +77,8 @@ class NewcomerIT {
     }
 
     @Test
-    void theFolderOfTheCommandsMayBeALink() {
-        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of());
+    void theDirectoryOfTheCommandsMayBeALink() {
+        StoreCommand store = new StoreCommand(Distribution.find(), directory, Map.of());
 
         StoreCommand.Result typed =
                 store.shell("ln -s \"$(dirname \"$(readlink -f bin/store)\")\" linked && linked/store put --help");
@@ -88,7 +88,7 @@ class NewcomerIT {
 
     @Test
     void anInstallationThatWasMovedArchivesItsClassesAnew() {
-        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of());
+        StoreCommand store = new StoreCommand(Distribution.find(), directory, Map.of());
 
         StoreCommand.Result typed = store.shell("""
                 set -e
@@ -106,7 +106,7 @@ class NewcomerIT {
     @Test
     void noClusterIsAClearError() {
         int base = StoreCommand.freeBasePort();
-        StoreCommand store = new StoreCommand(Distribution.find(), folder, Map.of());
+        StoreCommand store = new StoreCommand(Distribution.find(), directory, Map.of());
 
         StoreCommand.Result result =
                 store.run("get", "greeting", "--endpoints", "127.0.0.1:" + base, "--timeout", "2s");
@@ -143,7 +143,7 @@ class NewcomerIT {
     private StoreCommand.Result cluster(StoreCommand store, String... arguments) {
         List<String> all = new ArrayList<>(List.of("cluster"));
         all.addAll(List.of(arguments));
-        all.addAll(List.of("--dir", folder.resolve("cluster").toString()));
+        all.addAll(List.of("--dir", directory.resolve("cluster").toString()));
         return store.run(all.toArray(String[]::new));
     }
 

@@ -31,7 +31,7 @@ class OperationsIT {
     private final long seed = Long.getLong("store.seed", 18);
 
     @Test
-    void programsLiveThroughMovesCopiesReplacementsAndARestore() {
+    void applicationsSurviveMovesCopiesReplacementsAndARestore() {
         System.out.println("store.seed=" + seed);
         Random random = new Random(seed);
         HistoryRecorder recorder = new HistoryRecorder();

@@ -28,18 +28,18 @@ final class Patroni implements AutoCloseable {
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(CALL).build();
     private final int restPort = Ports.free();
     private final int postgresPort = Ports.free();
-    private final Path folder;
+    private final Path directory;
     private final Path home;
     private final Path settings;
-    private final ForeignCommand command;
-    private final ForeignCommand.Running running;
+    private final ExternalCommand command;
+    private final ExternalCommand.Running running;
 
     /** @param store the YAML section that connects Patroni to Store */
-    Patroni(Path folder, String scope, String name, String store) throws IOException {
-        this.folder = folder;
-        this.home = createHome(folder, scope + "-" + name);
+    Patroni(Path directory, String scope, String name, String store) throws IOException {
+        this.directory = directory;
+        this.home = createHome(directory, scope + "-" + name);
         this.settings = Files.writeString(home.resolve("patroni.yml"), yaml(scope, name, store));
-        this.command = new ForeignCommand(asPostgres(program("patroni")), folder, Map.of());
+        this.command = new ExternalCommand(asPostgres(program("patroni")), directory, Map.of());
         this.running = command.start(settings.toString());
     }
 
@@ -85,7 +85,7 @@ final class Patroni implements AutoCloseable {
     /** The output of {@code patronictl list}. */
     String list() {
         List<String> patronictl = List.of(program("patronictl"), "-c", settings.toString());
-        try (ForeignCommand list = new ForeignCommand(patronictl, folder, Map.of())) {
+        try (ExternalCommand list = new ExternalCommand(patronictl, directory, Map.of())) {
             return list.run("list").output();
         }
     }
@@ -134,7 +134,7 @@ final class Patroni implements AutoCloseable {
     }
 
     private static String program(String name) {
-        Optional<Path> found = ForeignCommand.find(name).findFirst();
+        Optional<Path> found = ExternalCommand.find(name).findFirst();
         assertTrue(found.isPresent(), name + " is not on the PATH (expected: the package patroni)");
         return found.orElseThrow().toString();
     }
@@ -161,9 +161,9 @@ final class Patroni implements AutoCloseable {
         }
     }
 
-    private static Path createHome(Path folder, String name) throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path home = Files.createDirectory(folder.resolve(name));
+    private static Path createHome(Path directory, String name) throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path home = Files.createDirectory(directory.resolve(name));
         if (isRoot()) {
             var accounts = home.getFileSystem().getUserPrincipalLookupService();
             Files.setOwner(home, accounts.lookupPrincipalByName("postgres"));

@@ -37,7 +37,7 @@ class PatroniIT {
     private static final Duration CALL = Duration.ofSeconds(5);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void thePrimaryKeepsItsLeaderKeyWhileLeadersOfStoreAreKilled() throws Exception {
@@ -57,8 +57,8 @@ class PatroniIT {
     @Test
     void patroniWorksOverTlsThroughBothApisAndRegistersItsService() throws Exception {
         try (Cluster cluster = Cluster.start(1, withTlsAndChecks());
-                Patroni byEtcd = new Patroni(folder, "shop", "pg1", etcdOverTls(cluster));
-                Patroni byConsul = new Patroni(folder, "demo", "p1", consulOverTls(cluster))) {
+                Patroni byEtcd = new Patroni(directory, "shop", "pg1", etcdOverTls(cluster));
+                Patroni byConsul = new Patroni(directory, "demo", "p1", consulOverTls(cluster))) {
             byEtcd.awaitRole("master");
             byConsul.awaitRole("master");
 
@@ -73,9 +73,9 @@ class PatroniIT {
     @Tag("long")
     void theServiceOfThePrimaryMovesWithAFailover() throws Exception {
         try (Cluster cluster = Cluster.start(1, withTlsAndChecks());
-                Patroni first = new Patroni(folder, "demo", "p1", consulOverTls(cluster))) {
+                Patroni first = new Patroni(directory, "demo", "p1", consulOverTls(cluster))) {
             first.awaitRole("master");
-            try (Patroni second = new Patroni(folder, "demo", "p2", consulOverTls(cluster))) {
+            try (Patroni second = new Patroni(directory, "demo", "p2", consulOverTls(cluster))) {
                 second.awaitRole("replica");
                 awaitPassing(cluster, "replica", "demo/p2 " + second.postgresPort() + " [db, replica]");
 
@@ -91,7 +91,7 @@ class PatroniIT {
     private void survivesLeaderKills(Cluster cluster, String store) throws Exception {
         Node first = cluster.nodes().get(0);
         first.kill();
-        try (Patroni patroni = new Patroni(folder, "shop", "pg1", store)) {
+        try (Patroni patroni = new Patroni(directory, "shop", "pg1", store)) {
             patroni.awaitRole("master");
             Await.until(
                     Await.TIMEOUT, "the leader key", () -> leaderKey(cluster).equals("pg1"));
@@ -144,7 +144,7 @@ class PatroniIT {
 
     /** A copy that the user {@code postgres} can read. */
     private Path caFile(Cluster cluster) throws IOException {
-        Path copy = folder.resolve("ca.pem");
+        Path copy = directory.resolve("ca.pem");
         if (!Files.exists(copy)) {
             Files.copy(Path.of(cluster.nodes().get(0).setting("tls.authorities")), copy);
             Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));

@@ -11,7 +11,7 @@ import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.cluster.StoreCommand;
-import dev.store.jepsen.processes.ForeignCommand.Result;
+import dev.store.jepsen.processes.ExternalCommand.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -46,20 +46,20 @@ class PrometheusIT {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ForeignCommand find(String program, Path in) {
-        Optional<Path> found = ForeignCommand.find(program).findFirst();
+    private ExternalCommand find(String program, Path in) {
+        Optional<Path> found = ExternalCommand.find(program).findFirst();
         assertTrue(found.isPresent(), program + " is not on the PATH (expected: the package prometheus)");
-        return new ForeignCommand(List.of(found.orElseThrow().toString()), in, Map.of());
+        return new ExternalCommand(List.of(found.orElseThrow().toString()), in, Map.of());
     }
 
     @Test
     void eachAlertFiresWhenItShould() throws IOException {
         for (String file : List.of("alerts.yml", "alerts-test.yml")) {
-            Files.copy(RULES.resolve(file), folder.resolve(file));
+            Files.copy(RULES.resolve(file), directory.resolve(file));
         }
-        try (ForeignCommand promtool = find("promtool", folder)) {
+        try (ExternalCommand promtool = find("promtool", directory)) {
             Result checked = promtool.run("check", "rules", "alerts.yml");
             Result tested = promtool.run("test", "rules", "alerts-test.yml");
 
@@ -78,9 +78,9 @@ class PrometheusIT {
             rules.append("  - {record: query").append(i).append(", expr: ");
             rules.append(new JsonPrimitive(query)).append("}\n");
         }
-        Files.writeString(folder.resolve("dashboard.yml"), rules);
+        Files.writeString(directory.resolve("dashboard.yml"), rules);
 
-        try (ForeignCommand promtool = find("promtool", folder)) {
+        try (ExternalCommand promtool = find("promtool", directory)) {
             Result checked = promtool.run("check", "rules", "dashboard.yml");
 
             assertThat(queries).hasSizeGreaterThan(20);
@@ -106,9 +106,9 @@ class PrometheusIT {
 
     @Test
     void threeMembersAreFoundAndScrapedAndAllRulesAreHealthy(Cluster cluster) throws Exception {
-        try (ForeignCommand prometheus = find("prometheus", folder)) {
+        try (ExternalCommand prometheus = find("prometheus", directory)) {
             register(cluster);
-            Files.writeString(folder.resolve("prometheus.yml"), """
+            Files.writeString(directory.resolve("prometheus.yml"), """
                     global:
                       scrape_interval: 1s
                       evaluation_interval: 1s
@@ -140,7 +140,7 @@ class PrometheusIT {
 
     private void register(Cluster cluster) {
         StoreCommand store =
-                new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
+                new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
         for (Node node : cluster.nodes()) {
             var done = store.run("service", "register", "store", node.clientEndpoint(), "--node", node.name());
             assertThat(done.exitCode()).as(done.output()).isZero();
@@ -149,10 +149,10 @@ class PrometheusIT {
 
     private List<String> found(Pattern pattern, String address) {
         try {
-            String answer = client.send(
+            String response = client.send(
                             HttpRequest.newBuilder(URI.create(address)).build(), BodyHandlers.ofString())
                     .body();
-            return pattern.matcher(answer)
+            return pattern.matcher(response)
                     .results()
                     .map(result -> result.group(1))
                     .toList();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.processes.ForeignCommand.Result;
+import dev.store.jepsen.processes.ExternalCommand.Result;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class PythonEtcd3IT {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void itsDocumentedUseWorksAtAFollower(Cluster cluster) throws URISyntaxException {
-        Optional<Path> python = ForeignCommand.find("python3")
+        Optional<Path> python = ExternalCommand.find("python3")
                 .filter(program -> python(program).run("-c", "import etcd3").exitCode() == 0)
                 .findFirst();
         assertTrue(
@@ -41,7 +41,7 @@ class PythonEtcd3IT {
         assertThat(result.exitCode()).isZero();
     }
 
-    private ForeignCommand python(Path program) {
-        return new ForeignCommand(List.of(program.toString()), folder, Map.of());
+    private ExternalCommand python(Path program) {
+        return new ExternalCommand(List.of(program.toString()), directory, Map.of());
     }
 }

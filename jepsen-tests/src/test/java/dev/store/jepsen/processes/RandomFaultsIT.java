@@ -43,13 +43,13 @@ class RandomFaultsIT {
     private static final List<Fault> FAULTS =
             List.of(Fault.KILL_LEADER, Fault.KILL_ONE, Fault.KILL_ALL, Fault.PAUSE_LEADER, Fault.PAUSE_ONE);
 
-    private static final int THIN = 300;
+    private static final int MIN_OPERATIONS = 300;
 
     private final long seed = Long.getLong("store.seed", 18);
     private final Duration length = Duration.ofSeconds(Long.getLong("jepsen.seconds", 25));
 
     @Test
-    void historiesUnderRandomKillsAndPausesKeepEveryPromise(Cluster cluster) {
+    void allGuaranteesHoldUnderRandomKillsAndPauses(Cluster cluster) {
         System.out.println("store.seed=" + seed);
         Random random = new Random(seed);
         HistoryRecorder recorder = SharedCluster.newRecorder();
@@ -65,7 +65,7 @@ class RandomFaultsIT {
                 nemesis.inject(FAULTS.get(random.nextInt(FAULTS.size())));
             }
             // Faults that stop all nodes may have left too little time for operations (seed 45728785122207).
-            Await.until(Await.TIMEOUT, THIN + " successful operations", () -> answered(recorder.history()) >= THIN);
+            Await.until(Await.TIMEOUT, MIN_OPERATIONS + " successful operations", () -> successful(recorder.history()) >= MIN_OPERATIONS);
         }
         cluster.awaitReady(Await.TIMEOUT);
 
@@ -77,16 +77,16 @@ class RandomFaultsIT {
 
     /** A run with network partitions, as {@code bin/jepsen run} does it. */
     @Test
-    void aRunWithAClusterOfItsOwnKeepsEveryPromise() {
+    void allGuaranteesHoldInARunOnADedicatedCluster() {
         FaultGroup faults = FaultGroup.PARTITION;
         assertThat(faults.unavailableReason()).as("capabilities that this machine lacks").isEmpty();
-        Path folder = Path.of("target", "jepsen", "run-" + seed);
+        Path directory = Path.of("target", "jepsen", "run-" + seed);
 
         Outcome outcome = new Runner(System.out, true, Tampering.NONE)
-                .run(new Cell(WorkloadKind.APPEND, faults, 4, 3, seed), folder);
+                .run(new Cell(WorkloadKind.APPEND, faults, 4, 3, seed), directory);
 
         assertThat(outcome.status()).as(outcome.summary()).isEqualTo(Outcome.Status.VALID);
-        assertThat(Judge.verdicts(History.read(folder.resolve("history.edn")))).isEqualTo(outcome.verdicts());
+        assertThat(Judge.verdicts(History.read(directory.resolve("history.edn")))).isEqualTo(outcome.verdicts());
     }
 
     private static List<WatchProcess> watchers(Cluster cluster, String prefix, long start, Random random) {
@@ -123,21 +123,21 @@ class RandomFaultsIT {
     }
 
     private void report(History history, Nemesis nemesis, List<Verdict> verdicts) {
-        long ok = answered(history);
+        long ok = successful(history);
         String summary = "store.seed=" + seed + ": " + history.calls(KEYED).size() + " operations, " + ok + " ok, "
                 + history.count(OpType.INFO) + " unknown; faults:\n  " + String.join("\n  ", nemesis.log());
         System.out.println(summary);
-        boolean valid = verdicts.stream().allMatch(Verdict::valid) && ok >= THIN;
+        boolean valid = verdicts.stream().allMatch(Verdict::valid) && ok >= MIN_OPERATIONS;
         if (!valid) {
             history.writeTo(Path.of("target", "failures", "history-" + seed));
         }
         assertThat(ok)
                 .as("too few successful operations for a conclusive run; %s", summary)
-                .isGreaterThanOrEqualTo(THIN);
+                .isGreaterThanOrEqualTo(MIN_OPERATIONS);
         assertThat(verdicts).as(summary).allMatch(Verdict::valid);
     }
 
-    private static long answered(History history) {
+    private static long successful(History history) {
         return history.calls(KEYED).stream()
                 .filter(call -> call.outcome() == OpType.OK)
                 .count();

@@ -41,18 +41,18 @@ class RestoreIT {
     private static final LockSpec DOOR = LockSpec.exclusive("door").ttl(Duration.ofMinutes(1));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void whoLivesThroughARestoreSeesWhatIsWrittenFromThenOnOrIsTold() {
+    void clientsThatOutliveARestoreSeeLaterWritesOrGetAnError() {
         try (Cluster cluster = Cluster.start(3, Map.of("cluster.name", "shop"));
                 StoreClient app = connect(cluster)) {
             StoreCommand store =
-                    new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
+                    new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
             Sightings seen = new Sightings();
             app.watch().prefix("").start(seen.as("plain"));
             app.watch().prefix("").resnapshotWhenCompacted().start(seen.as("lasting"));
-            ConfigPlan plan = app.config().follow().entry(ENTRY).cachedIn(folder.resolve("last-known"));
+            ConfigPlan plan = app.config().follow().entry(ENTRY).cachedIn(directory.resolve("last-known"));
             try (LiveConfig live = plan.open()) {
                 // All locks of a client share one lease. It is granted before the backup here, so the backup contains
                 // it.
@@ -67,7 +67,7 @@ class RestoreIT {
                         store,
                         "snapshot",
                         "save",
-                        folder.resolve("backup.store").toString());
+                        directory.resolve("backup.store").toString());
                 app.kv().put("lost", "v").join();
                 long lostVersion = publish(app, "v: lost");
                 HeldLock door = app.locks().lock(DOOR).join();
@@ -104,11 +104,11 @@ class RestoreIT {
 
     /** Follows the manual's steps for recovering from the loss of two of three members. */
     @Test
-    void whatTheSurvivorOfThreeHasBecomesANewClusterForTheSameClients() {
+    void theLastSurvivingMemberBecomesANewClusterForTheSameClients() {
         try (Cluster cluster = Cluster.start(3, Map.of("cluster.name", "shop"));
                 StoreClient app = connect(cluster)) {
             StoreCommand store =
-                    new StoreCommand(Distribution.find(), folder, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
+                    new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
             Sightings seen = new Sightings();
             app.watch().prefix("").resnapshotWhenCompacted().start(seen.as("app"));
             app.kv().put("acknowledged", "v").join();
@@ -116,7 +116,7 @@ class RestoreIT {
             cluster.node("n2").kill();
             cluster.node("n3").kill();
 
-            String rescue = folder.resolve("rescue.store").toString();
+            String rescue = directory.resolve("rescue.store").toString();
             StoreCommand.Result plain = store.run("snapshot", "save", rescue);
             assertThat(plain.exitCode()).as(plain.output()).isEqualTo(3);
             assertThat(plain.output()).contains("--stale");
@@ -135,7 +135,7 @@ class RestoreIT {
         for (Node node : cluster.nodes()) {
             node.kill();
         }
-        restoreFirst(cluster, store, folder.resolve("backup.store").toString());
+        restoreFirst(cluster, store, directory.resolve("backup.store").toString());
         BackupIT.grow(cluster, cluster.node("n1"), cluster.node("n2"));
         BackupIT.grow(cluster, cluster.node("n1"), cluster.node("n3"));
         cluster.awaitReady(Await.TIMEOUT);

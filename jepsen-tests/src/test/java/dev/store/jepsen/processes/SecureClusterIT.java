@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class SecureClusterIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private StoreCommand store;
     private int port;
@@ -26,19 +26,19 @@ class SecureClusterIT {
     void start() {
         store = new StoreCommand(
                 Distribution.find(),
-                folder,
+                directory,
                 Map.of(
                         "HOME",
-                        folder.resolve("home").toString(),
+                        directory.resolve("home").toString(),
                         "STORE_LOCAL_DIR",
-                        folder.resolve("cluster").toString(),
+                        directory.resolve("cluster").toString(),
                         // The nodes run too briefly to gain from the optimizing compiler.
                         "STORE_SERVER_JVM_OPTS",
                         "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
                         "PATH",
                         System.getenv("PATH")));
         port = StoreCommand.freeBasePort();
-        ends(0, "bin/store cluster start --secure --wait 3m --base-port " + port);
+        assertExitCode(0, "bin/store cluster start --secure --wait 3m --base-port " + port);
     }
 
     @AfterEach
@@ -46,18 +46,18 @@ class SecureClusterIT {
         store.shell("bin/store cluster destroy --yes");
     }
 
-    private String ends(int exitCode, String line) {
+    private String assertExitCode(int exitCode, String line) {
         StoreCommand.Result result = store.shell(line);
         assertThat(result.exitCode()).as("%s: %s", line, result.output()).isEqualTo(exitCode);
         return result.output();
     }
 
     @Test
-    void theAdministratorIsKnownAtOnceAndOthersAreToldWhatIsMissing() throws IOException {
-        ends(0, "bin/store put greeting hello --timeout 1m");
-        assertThat(ends(7, "bin/store put greeting hi --token ''")).contains("role with write of keys \"greeting\"");
-        ends(0, "echo 'correct horse' | bin/store user add bob --role reader --password-stdin");
-        ends(
+    void theAdministratorHasAccessAndOtherUsersLearnWhatIsMissing() throws IOException {
+        assertExitCode(0, "bin/store put greeting hello --timeout 1m");
+        assertThat(assertExitCode(7, "bin/store put greeting hi --token ''")).contains("role with write of keys \"greeting\"");
+        assertExitCode(0, "echo 'correct horse' | bin/store user add bob --role reader --password-stdin");
+        assertExitCode(
                 0,
                 "bin/store context show -o json > before && export STORE_CONFIG=$PWD/bob.yaml"
                         + " && E=$(sed 's/.*\"endpoints\":\"\\([^\"]*\\)\".*/\\1/' before)"
@@ -65,31 +65,31 @@ class SecureClusterIT {
                         + " cluster/certificates/ca.pem");
 
         for (String plain : new String[] {"get greeting", "watch greeting"}) {
-            assertThat(ends(7, "bin/store " + plain + " --context '' --endpoints 127.0.0.1:" + port))
+            assertThat(assertExitCode(7, "bin/store " + plain + " --context '' --endpoints 127.0.0.1:" + port))
                     .contains("takes only connections with TLS", "Check --ca");
         }
-        assertThat(ends(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting")).isEqualTo("hello\n");
-        assertThat(ends(7, "STORE_CONFIG=$PWD/bob.yaml bin/store put greeting hi"))
+        assertThat(assertExitCode(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting")).isEqualTo("hello\n");
+        assertThat(assertExitCode(7, "STORE_CONFIG=$PWD/bob.yaml bin/store put greeting hi"))
                 .contains("\"bob\" may not do this");
-        assertThat(ends(0, "bin/store access check bob read greeting")).contains("by role reader");
-        assertThat(ends(0, "timeout 60 bin/store elect job me -- echo elected")).contains("elected");
+        assertThat(assertExitCode(0, "bin/store access check bob read greeting")).contains("by role reader");
+        assertThat(assertExitCode(0, "timeout 60 bin/store elect job me -- echo elected")).contains("elected");
 
-        SecuredScrape.check(store, folder, port);
+        SecuredScrape.check(store, directory, port);
     }
 
     @Test
-    void commandsAboutTheClusterFindInWhateverTheContextSays() {
-        ends(
+    void clusterCommandsWorkWhicheverContextIsSelected() {
+        assertExitCode(
                 0,
                 "bin/store context add elsewhere --endpoints 127.0.0.1:1 --token other && bin/store context use elsewhere");
 
-        ends(0, "bin/store cluster restart 1 --wait 3m");
-        ends(0, "bin/store cluster stop");
-        ends(0, "bin/store cluster start --wait 3m");
-        ends(0, "bin/store cluster status");
-        ends(0, "bin/store put greeting hello --timeout 1m");
-        ends(0, "bin/store cluster destroy --yes");
+        assertExitCode(0, "bin/store cluster restart 1 --wait 3m");
+        assertExitCode(0, "bin/store cluster stop");
+        assertExitCode(0, "bin/store cluster start --wait 3m");
+        assertExitCode(0, "bin/store cluster status");
+        assertExitCode(0, "bin/store put greeting hello --timeout 1m");
+        assertExitCode(0, "bin/store cluster destroy --yes");
 
-        assertThat(ends(0, "bin/store context list")).contains("elsewhere").doesNotContain("certificates", "local");
+        assertThat(assertExitCode(0, "bin/store context list")).contains("elsewhere").doesNotContain("certificates", "local");
     }
 }

@@ -22,21 +22,21 @@ final class SecuredScrape {
      * Checks that all three members are scraped and that a service is discovered. Does nothing without Prometheus.
      *
      * @param store a command line that administers the cluster
-     * @param folder the directory in which it runs, with the cluster in {@code cluster}
+     * @param directory the directory in which it runs, with the cluster in {@code cluster}
      */
-    static void check(StoreCommand store, Path folder, int basePort) throws IOException {
+    static void check(StoreCommand store, Path directory, int basePort) throws IOException {
         List<String> program =
-                ForeignCommand.find("prometheus").limit(1).map(Path::toString).toList();
+                ExternalCommand.find("prometheus").limit(1).map(Path::toString).toList();
         if (program.isEmpty()) {
             return;
         }
         StoreCommand.Result granted = store.shell("set -e; store() { bin/store \"$@\"; }\n" + documentedCommands()
                 + "store service register scraped 127.0.0.1:" + basePort);
         assertThat(granted.exitCode()).as(granted.output()).isZero();
-        configure(folder, basePort);
+        configure(directory, basePort);
 
         String address = "127.0.0.1:" + StoreCommand.freeBasePort();
-        try (ForeignCommand prometheus = new ForeignCommand(program, folder, Map.of())) {
+        try (ExternalCommand prometheus = new ExternalCommand(program, directory, Map.of())) {
             prometheus
                     .start(
                             "--config.file=prometheus.yml",
@@ -59,15 +59,15 @@ final class SecuredScrape {
         return page.substring(from, page.indexOf("```", from));
     }
 
-    private static void configure(Path folder, int basePort) throws IOException {
+    private static void configure(Path directory, int basePort) throws IOException {
         Path shipped = HOME.resolve("deploy/prometheus");
         String configuration =
                 Files.readString(shipped.resolve("prometheus-secure.yml")).replace("15s", "1s");
         for (int offset : new int[] {0, 10, 20}) {
             configuration = configuration.replaceAll(":" + (7400 + offset) + "\\b", ":" + (basePort + offset));
         }
-        Files.writeString(folder.resolve("prometheus.yml"), configuration);
-        Files.copy(shipped.resolve("alerts.yml"), folder.resolve("alerts.yml"));
-        Files.copy(folder.resolve("cluster/certificates/ca.pem"), folder.resolve("ca.pem"));
+        Files.writeString(directory.resolve("prometheus.yml"), configuration);
+        Files.copy(shipped.resolve("alerts.yml"), directory.resolve("alerts.yml"));
+        Files.copy(directory.resolve("cluster/certificates/ca.pem"), directory.resolve("ca.pem"));
     }
 }

@@ -97,12 +97,12 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Para
     }
 
     private static void giveUp(ExtensionContext context, Cluster used) {
-        Path folder = failures(context);
-        used.saveLogs(folder);
+        Path directory = failures(context);
+        used.saveLogs(directory);
         if (recorder != null) {
-            recorder.history().writeTo(folder);
+            recorder.history().writeTo(directory);
         }
-        System.err.println("logs of the nodes, and the history: " + folder.toAbsolutePath());
+        System.err.println("logs of the nodes, and the history: " + directory.toAbsolutePath());
         cluster = null;
         used.close();
     }

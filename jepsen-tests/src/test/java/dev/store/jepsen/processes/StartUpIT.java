@@ -25,7 +25,7 @@ class StartUpIT {
     private static final int ROUNDS = Integer.getInteger("store.rounds", 1);
 
     @Test
-    void nodesThatStartTogetherElectALeaderAndHaveWhatTheyHad() {
+    void nodesThatStartTogetherElectALeaderAndKeepTheirData() {
         PreparedState state = PreparedState.of(PreparedState.root(), 3, KEYS, 100L * KEYS, System.out);
         try (Cluster cluster = Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, List.of(), state))) {
             long revision = ThreeProcessesIT.revision(cluster);

@@ -30,7 +30,7 @@ class ThreeProcessesIT {
     private final KvProcess process = new KvProcess(recorder, CALL);
 
     @Test
-    void whatIsPutAtOneNodeIsReadAtEveryNodeAndSeenByAWatcherOfEach(Cluster cluster) {
+    void aPutAtOneNodeIsReadAndWatchedAtEveryNode(Cluster cluster) {
         String prefix = "basic/";
         long before = revision(cluster);
         List<WatchProcess> watchers = cluster.nodes().stream()

@@ -19,18 +19,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class TrainingIT {
     @Test
-    void trainingDoesNotOpenTheDataDirectoryThatTheEnvironmentNames(@TempDir Path folder) {
-        Path data = folder.resolve("data");
+    void trainingDoesNotOpenTheDataDirectoryThatTheEnvironmentNames(@TempDir Path directory) {
+        Path data = directory.resolve("data");
         List<String> java = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 Distribution.find().layout().resolve("lib/server") + "/*");
 
-        try (ForeignCommand training = new ForeignCommand(java, folder, Map.of("STORE_NODE_DATA", data.toString()))) {
+        try (ExternalCommand training = new ExternalCommand(java, directory, Map.of("STORE_NODE_DATA", data.toString()))) {
             assertThat(training.run(
                                     "dev.store.server.process.training.Training",
-                                    folder.resolve("training").toString())
+                                    directory.resolve("training").toString())
                             .output())
                     .contains("trained");
         }

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(SharedCluster.class)
 @Timeout(1_800)
-class DataFolderIT {
+class DataDirectoryIT {
     private static final Duration EXIT = Await.TIMEOUT;
     private static final int ADDRESS_UNAVAILABLE = 4;
     private static final int DATA_REFUSED = 5;
     private static final int DATA_UNWRITABLE = 6;
 
     @Test
-    void theFolderOfAnotherNodeOfAnotherClusterOrOfANewerFormatIsRefused(Cluster cluster) throws IOException {
+    void theDirectoryOfAnotherNodeOfAnotherClusterOrOfANewerFormatIsRefused(Cluster cluster) throws IOException {
         Node node = cluster.followers().get(0);
         assertThat(node.terminate(EXIT)).isZero();
 
@@ -56,7 +56,7 @@ class DataFolderIT {
     }
 
     @Test
-    void aFolderInUseIsRefused(Cluster cluster) {
+    void aDirectoryInUseIsRefused(Cluster cluster) {
         Node node = cluster.followers().get(0);
         Node twin = cluster.newJoiner("twin");
         try {
@@ -83,7 +83,7 @@ class DataFolderIT {
     }
 
     @Test
-    void aFolderThatCannotBeWrittenIsNamed(Cluster cluster) {
+    void aDirectoryThatCannotBeWrittenIsNamed(Cluster cluster) {
         Node twin = cluster.newJoiner("twin");
         try {
             // No user can create a directory there, not even root.
@@ -108,7 +108,7 @@ class DataFolderIT {
     }
 
     @Test
-    void aKilledNodeLeavesNothingBehindInTheTemporaryFolder(Cluster cluster) throws IOException {
+    void aKilledNodeLeavesNothingBehindInTheTemporaryDirectory(Cluster cluster) throws IOException {
         Node node = cluster.followers().get(0);
         for (int i = 0; i < 2; i++) {
             node.kill();
@@ -120,8 +120,8 @@ class DataFolderIT {
         assertThat(files(node.data().resolve("native"))).hasSize(1).allMatch(file -> file.contains("rocksdb"));
     }
 
-    private static List<String> files(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<String> files(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).toList();
         }
     }

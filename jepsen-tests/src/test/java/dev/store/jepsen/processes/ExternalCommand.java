@@ -16,29 +16,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs an external program, such as an etcd client. Closing it kills the processes that are still running. */
-final class ForeignCommand implements AutoCloseable {
+final class ExternalCommand implements AutoCloseable {
     private static final Duration LIMIT = Await.TIMEOUT;
 
     private final List<String> program;
-    private final Path folder;
+    private final Path directory;
     private final Map<String, String> environment;
     private final List<Process> started = new ArrayList<>();
 
     /**
      * Creates a runner.
      *
-     * @param folder the working directory, which also holds the output
+     * @param directory the working directory, which also holds the output
      */
-    ForeignCommand(List<String> program, Path folder, Map<String, String> environment) {
+    ExternalCommand(List<String> program, Path directory, Map<String, String> environment) {
         this.program = List.copyOf(program);
-        this.folder = folder;
+        this.directory = directory;
         this.environment = Map.copyOf(environment);
     }
 
     /** Returns all executables with this name on the PATH. */
     static Stream<Path> find(String name) {
         return Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator, -1))
-                .map(folder -> Path.of(folder, name))
+                .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable);
     }
 
@@ -113,15 +113,15 @@ final class ForeignCommand implements AutoCloseable {
     /** Creates a file with a unique name, because several commands may share the directory. */
     private Path newFile(String prefix) {
         try {
-            return Files.createTempFile(folder, prefix, ".txt");
+            return Files.createTempFile(directory, prefix, ".txt");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + folder, e);
+            throw new UncheckedIOException("cannot write to " + directory, e);
         }
     }
 
     private Running start(List<String> command) {
         Path output = newFile("output-");
-        Process process = ChildProcesses.start(command, folder, output.toFile(), environment);
+        Process process = ChildProcesses.start(command, directory, output.toFile(), environment);
         started.add(process);
         return new Running(process, output);
     }
