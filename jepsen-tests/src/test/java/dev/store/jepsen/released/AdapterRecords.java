@@ -32,7 +32,7 @@ final class AdapterRecords {
     private final Node node;
 
     AdapterRecords(Release release, Node node) {
-        this.file = release.folder().resolve("adapters.json");
+        this.file = release.directory().resolve("adapters.json");
         this.node = node;
     }
 
@@ -63,7 +63,7 @@ final class AdapterRecords {
         }
         for (Map.Entry<String, JsonElement> saved :
                 JsonParser.parseString(Files.readString(file)).getAsJsonObject().entrySet()) {
-            assertThat(Additions.missingContent(saved.getValue(), get(saved.getKey())))
+            assertThat(JsonCompatibility.missingContent(saved.getValue(), get(saved.getKey())))
                     .as(saved.getKey())
                     .isEmpty();
         }

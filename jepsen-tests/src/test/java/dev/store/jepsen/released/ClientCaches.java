@@ -27,30 +27,30 @@ final class ClientCaches {
     private ClientCaches() {}
 
     /** Fills the caches with a connected client. */
-    static void fill(String endpoint, Path folder) {
-        follow(endpoint, folder);
-        Await.until(Await.TIMEOUT, "the cache files of a service and an entry in " + folder, () -> files(folder) >= 2);
+    static void fill(String endpoint, Path directory) {
+        follow(endpoint, directory);
+        Await.until(Await.TIMEOUT, "the cache files of a service and an entry in " + directory, () -> files(directory) >= 2);
     }
 
     /**
      * Returns what a client without a reachable cluster reads from the caches: the service's instances, and a value of
      * the entry.
      */
-    static List<String> read(Path folder) {
-        return follow("127.0.0.1:" + Ports.free(), folder);
+    static List<String> read(Path directory) {
+        return follow("127.0.0.1:" + Ports.free(), directory);
     }
 
-    private static List<String> follow(String endpoint, Path folder) {
+    private static List<String> follow(String endpoint, Path directory) {
         List<String> known = new CopyOnWriteArrayList<>();
         ServiceListener listener = update ->
                 update.state().instances().forEach(instance -> known.add(instance.node() + "/" + instance.id()));
         try (StoreClient client = StoreClient.connect(endpoint);
-                ServiceWatch watch = client.services().lastKnown(folder).watch(SERVICE, listener);
+                ServiceWatch watch = client.services().lastKnown(directory).watch(SERVICE, listener);
                 LiveConfig config = client.config()
                         .follow()
                         .entry(ENTRY)
                         .as(Identity.of("i-2"))
-                        .cachedIn(folder)
+                        .cachedIn(directory)
                         .cacheAfter(Duration.ofMillis(100))
                         .open()) {
             Await.until(
@@ -62,12 +62,12 @@ final class ClientCaches {
         return known;
     }
 
-    private static long files(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static long files(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> Files.isRegularFile(file) && !file.endsWith(".complete"))
                     .count();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot list " + folder, e);
+            throw new UncheckedIOException("cannot list " + directory, e);
         }
     }
 }

@@ -22,7 +22,7 @@ final class OwnedLeases {
     private OwnedLeases() {}
 
     private static Path file(Release release) {
-        return release.folder().resolve("owners.json");
+        return release.directory().resolve("owners.json");
     }
 
     /** Creates them while access control is enforced, and saves the tokens of the owner and of another team. */

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * The recorded fixtures of one release: its stored data, and its output for the commands in {@code writes.txt} and
  * {@code reads.txt}. {@link ReleaseRecorder} creates them.
  *
- * @param folder the resource directory, which is named after the commit
+ * @param directory the resource directory, which is named after the commit
  */
-record Release(Path folder) {
+record Release(Path directory) {
     /** The files that the recorded commands name. */
     static final List<String> INPUTS = List.of("txn.json", "schema.json", "policy.yaml", "password.txt");
 
@@ -48,67 +48,67 @@ record Release(Path folder) {
 
     /** The data directory of its only node, as a killed process left it. */
     Path data() {
-        return folder.resolve("data.zip");
+        return directory.resolve("data.zip");
     }
 
     /** A backup of the same node. */
     Path backup() {
-        return folder.resolve("backup.store");
+        return directory.resolve("backup.store");
     }
 
     /** The exported configuration entries. */
     Path export() {
-        return folder.resolve("export");
+        return directory.resolve("export");
     }
 
     /** Returns the {@code store} command for a node, in a directory that contains the input files. */
-    static StoreCommand command(Path folder, Node node) {
+    static StoreCommand command(Path directory, Node node) {
         for (String input : INPUTS) {
             try {
-                Files.copy(shared(input), folder.resolve(input), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(shared(input), directory.resolve(input), StandardCopyOption.REPLACE_EXISTING);
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot copy " + input + " to " + folder, e);
+                throw new UncheckedIOException("cannot copy " + input + " to " + directory, e);
             }
         }
-        return new StoreCommand(Distribution.find(), folder, environment(folder, node));
+        return new StoreCommand(Distribution.find(), directory, environment(directory, node));
     }
 
     /** The same command, run in this JVM. */
-    static InProcessCommand inProcess(Path folder, Node node) {
-        return new InProcessCommand(ALL, environment(folder, node));
+    static InProcessCommand inProcess(Path directory, Node node) {
+        return new InProcessCommand(ALL, environment(directory, node));
     }
 
-    private static Map<String, String> environment(Path folder, Node node) {
+    private static Map<String, String> environment(Path directory, Node node) {
         return Map.of(
                 "STORE_ENDPOINTS", node.clientEndpoint(),
-                "XDG_CONFIG_HOME", folder.toString(),
+                "XDG_CONFIG_HOME", directory.toString(),
                 "STORE_TIMEOUT", "30s");
     }
 
     /** Its contexts file, with the context {@code ci}, which holds a service token. The oldest releases have none. */
     Path contexts() {
-        return folder.resolve("contexts.yaml");
+        return directory.resolve("contexts.yaml");
     }
 
     /** Runs the commands in a file, one per line, and returns their results. */
-    static List<Answer> type(StoreCommand store, String commands) {
+    static List<CommandOutput> type(StoreCommand store, String commands) {
         return read(shared(commands)).stream()
-                .map(line -> Answer.of(store, line))
+                .map(line -> CommandOutput.of(store, line))
                 .toList();
     }
 
     /** Returns this release's recorded results for the commands in a file. */
-    List<Answer> answers(String commands) {
-        return read(answersTo(commands)).stream().map(Answer::parse).toList();
+    List<CommandOutput> responses(String commands) {
+        return read(responsesTo(commands)).stream().map(CommandOutput::parse).toList();
     }
 
-    Path answersTo(String commands) {
-        return folder.resolve(commands.replace(".txt", ".jsonl"));
+    Path responsesTo(String commands) {
+        return directory.resolve(commands.replace(".txt", ".jsonl"));
     }
 
     /** The Java client's disk caches. */
     Path caches() {
-        return folder.resolve("caches");
+        return directory.resolve("caches");
     }
 
     private static List<String> read(Path file) {
@@ -121,6 +121,6 @@ record Release(Path folder) {
 
     @Override
     public String toString() {
-        return String.valueOf(folder.getFileName());
+        return String.valueOf(directory.getFileName());
     }
 }

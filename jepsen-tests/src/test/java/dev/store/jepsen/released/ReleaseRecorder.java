@@ -26,19 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ReleaseRecorder {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void recordsWhatThisBuildStoresAndAnswers() throws Exception {
+    void recordsTheDataAndOutputOfThisBuild() throws Exception {
         Release release = new Release(Release.shared(System.getProperty("release")));
-        Files.createDirectories(release.folder());
+        Files.createDirectories(release.directory());
         try (Cluster cluster = Cluster.start(1, Map.of("snapshot.log-bytes", "1MiB", "history.keep-time", "1d"))) {
             Node node = cluster.leader();
-            StoreCommand store = Release.command(folder, node);
+            StoreCommand store = Release.command(directory, node);
             record(release, store, "writes.txt");
             leaveALockBehind(store);
             new AdapterRecords(release, node).record();
-            OwnedLeases.record(release, Release.inProcess(folder, node), node);
+            OwnedLeases.record(release, Release.inProcess(directory, node), node);
             record(release, store, "reads.txt");
             record(release, store, "status.txt");
             run(store, "snapshot", "save", release.backup().toAbsolutePath().toString());
@@ -52,18 +52,18 @@ class ReleaseRecorder {
 
     private static void record(Release release, StoreCommand store, String commands) throws IOException {
         List<String> lines =
-                Release.type(store, commands).stream().map(Answer::line).toList();
-        Files.write(release.answersTo(commands), lines);
+                Release.type(store, commands).stream().map(CommandOutput::line).toList();
+        Files.write(release.responsesTo(commands), lines);
     }
 
     private void recordContexts(Release release, StoreCommand store, Node node) throws IOException {
-        String token = release.answers("writes.txt").stream()
-                .filter(answer -> answer.command().startsWith("token create ci "))
-                .map(answer -> answer.output().getAsJsonObject().get("token").getAsString())
+        String token = release.responses("writes.txt").stream()
+                .filter(response -> response.command().startsWith("token create ci "))
+                .map(response -> response.output().getAsJsonObject().get("token").getAsString())
                 .findFirst()
                 .orElseThrow();
         run(store, "context", "add", "ci", "--endpoints", node.clientEndpoint(), "--token", token);
-        Files.writeString(release.contexts(), Files.readString(folder.resolve(Release.CONTEXTS)));
+        Files.writeString(release.contexts(), Files.readString(directory.resolve(Release.CONTEXTS)));
     }
 
     /**

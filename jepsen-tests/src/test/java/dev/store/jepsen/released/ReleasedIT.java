@@ -36,20 +36,20 @@ class ReleasedIT {
             Pattern.compile("(put|get) names/|get absent|service register old |lock show |txn ");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @MethodSource(ALL)
-    void aDataFolderOpensWholeAndItsCommandsAnswerAsTheyDid(Release release) throws Exception {
+    void aDataDirectoryOpensCompletelyAndCommandsGiveTheSameOutput(Release release) throws Exception {
         try (Cluster cluster = Cluster.create(1, Map.of())) {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
             node.start();
             cluster.awaitReady(Await.TIMEOUT);
-            InProcessCommand store = Release.inProcess(folder, node);
+            InProcessCommand store = Release.inProcess(directory, node);
 
-            requireAnswers(release, node, "reads.txt", Additions::missingContent);
-            requireAnswers(release, node, "status.txt", Additions::missingShape);
+            requireResponses(release, node, "reads.txt", JsonCompatibility::missingContent);
+            requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
             new AdapterRecords(release, node).check();
             store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
             assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
@@ -64,7 +64,7 @@ class ReleasedIT {
 
     /** The stored token and password still authenticate, and the stored roles allow what they did and no more. */
     private void requireCredentials(Release release, InProcessCommand store) throws IOException {
-        Path contexts = folder.resolve(Release.CONTEXTS);
+        Path contexts = directory.resolve(Release.CONTEXTS);
         Files.createDirectories(contexts.getParent());
         Files.copy(release.contexts(), contexts);
         assertThat(store.succeed("whoami --context ci")).startsWith("token:ci");
@@ -78,12 +78,12 @@ class ReleasedIT {
 
     @ParameterizedTest
     @MethodSource(ALL)
-    void aSnapshotBecomesANewClusterWithAllOfIt(Release release) throws Exception {
+    void aSnapshotIsRestoredCompletely(Release release) throws Exception {
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
             Node node = restored.newJoiner("r1");
             node.set("cluster.join", "false");
-            InProcessCommand store = Release.inProcess(folder, node);
-            StoreCommand.Result made = Release.command(folder, node)
+            InProcessCommand store = Release.inProcess(directory, node);
+            StoreCommand.Result made = Release.command(directory, node)
                     .run(
                             "snapshot",
                             "restore",
@@ -95,10 +95,10 @@ class ReleasedIT {
             node.start();
             restored.awaitReady(Await.TIMEOUT);
 
-            for (Answer before : release.answers("reads.txt")) {
+            for (CommandOutput before : release.responses("reads.txt")) {
                 if (before.command().startsWith("range") || before.command().startsWith("config list")) {
-                    Answer now = Answer.of(store, before.command());
-                    assertThat(Additions.missingShape(before.output(), now.output()))
+                    CommandOutput now = CommandOutput.of(store, before.command());
+                    assertThat(JsonCompatibility.missingShape(before.output(), now.output()))
                             .as(now.line())
                             .isEmpty();
                 }
@@ -112,27 +112,27 @@ class ReleasedIT {
     /** Only released commits promise compatible output. The other recorded commits are there for their stored data. */
     @ParameterizedTest
     @MethodSource("dev.store.jepsen.released.Release#promised")
-    void commandsThatChangeSomethingAnswerAsTheyDid(Release release) {
+    void writeCommandsGiveTheSameOutput(Release release) {
         try (Cluster cluster = Cluster.start(1, Map.of("history.keep-time", "1d"))) {
-            requireAnswers(release, cluster.leader(), "writes.txt", Additions::missingShape);
+            requireResponses(release, cluster.leader(), "writes.txt", JsonCompatibility::missingShape);
         }
     }
 
     @ParameterizedTest
     @MethodSource(ALL)
-    void aClientThatReachesNobodyKnowsWhatWasKeptOnItsDisk(Release release) {
+    void anOfflineClientReadsItsDiskCache(Release release) {
         assertThat(ClientCaches.read(release.caches())).contains("host-1/a", "max=1");
     }
 
-    private void requireAnswers(
+    private void requireResponses(
             Release release, Node node, String commands, BiFunction<JsonElement, JsonElement, List<String>> compare) {
-        StoreCommand launcher = Release.command(folder, node);
-        InProcessCommand store = Release.inProcess(folder, node);
+        StoreCommand launcher = Release.command(directory, node);
+        InProcessCommand store = Release.inProcess(directory, node);
         List<String> differences = new ArrayList<>();
-        for (Answer before : release.answers(commands)) {
-            Answer now = LAUNCHED.matcher(before.command()).lookingAt()
-                    ? Answer.of(launcher, before.command())
-                    : Answer.of(store, before.command());
+        for (CommandOutput before : release.responses(commands)) {
+            CommandOutput now = LAUNCHED.matcher(before.command()).lookingAt()
+                    ? CommandOutput.of(launcher, before.command())
+                    : CommandOutput.of(store, before.command());
             if (now.exitCode() != before.exitCode()) {
                 differences.add(before.command() + ": exit code " + now.exitCode() + " (expected: " + before.exitCode()
                         + ") " + now.output());

@@ -12,14 +12,14 @@ import java.util.Set;
  * Compares an earlier JSON output with a later one, and lists what a program would miss in the later one. Added fields
  * are allowed.
  */
-final class Additions {
+final class JsonCompatibility {
     /** Fields whose values depend on timing, or are text for humans that may change. */
     private static final Set<String> OF_THE_MOMENT = Set.of("hint", "message", "remaining_ms", "refused");
 
     private final boolean values;
     private final List<String> missing = new ArrayList<>();
 
-    private Additions(boolean values) {
+    private JsonCompatibility(boolean values) {
         this.values = values;
     }
 
@@ -34,7 +34,7 @@ final class Additions {
     }
 
     private static List<String> compare(boolean values, JsonElement before, JsonElement now) {
-        Additions additions = new Additions(values);
+        JsonCompatibility additions = new JsonCompatibility(values);
         additions.compare("", before, now);
         return additions.missing;
     }

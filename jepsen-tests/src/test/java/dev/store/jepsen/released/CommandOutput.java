@@ -17,21 +17,21 @@ import dev.store.jepsen.cluster.StoreCommand;
  * @param exitCode the exit code
  * @param output the JSON output
  */
-record Answer(String command, int exitCode, JsonElement output) {
+record CommandOutput(String command, int exitCode, JsonElement output) {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
     /** Runs the command through the launcher, in a JVM of its own. */
-    static Answer of(StoreCommand store, String command) {
+    static CommandOutput of(StoreCommand store, String command) {
         return of(command, store.shell("bin/store " + command + " -o json"));
     }
 
-    static Answer of(InProcessCommand store, String command) {
+    static CommandOutput of(InProcessCommand store, String command) {
         return of(command, store.run(command + " -o json"));
     }
 
-    private static Answer of(String command, StoreCommand.Result result) {
-        return new Answer(command, result.exitCode(), json(result.output().strip()));
+    private static CommandOutput of(String command, StoreCommand.Result result) {
+        return new CommandOutput(command, result.exitCode(), json(result.output().strip()));
     }
 
     private static JsonElement json(String text) {
@@ -43,9 +43,9 @@ record Answer(String command, int exitCode, JsonElement output) {
         }
     }
 
-    static Answer parse(String line) {
+    static CommandOutput parse(String line) {
         JsonObject all = JsonParser.parseString(line).getAsJsonObject();
-        return new Answer(all.get("command").getAsString(), all.get("exit_code").getAsInt(), all.get("output"));
+        return new CommandOutput(all.get("command").getAsString(), all.get("exit_code").getAsInt(), all.get("output"));
     }
 
     String line() {
