@@ -1,7 +1,7 @@
 package dev.store.jepsen;
 
 import dev.store.jepsen.nemesis.FaultGroup;
-import dev.store.jepsen.report.Page;
+import dev.store.jepsen.report.HtmlReport;
 import dev.store.jepsen.run.Cell;
 import dev.store.jepsen.run.Outcome;
 import dev.store.jepsen.run.Runner;
@@ -56,9 +56,9 @@ final class RunCommand implements Callable<Integer> {
         Path directory = options.directory(cells.get(0).name());
         // A single workload writes to the directory itself. Several workloads each get a subdirectory.
         List<Outcome> outcomes = runner.run(cells, cell -> cells.size() == 1 ? directory : directory.resolve(cell.name()));
-        System.out.println(Page.write(
+        System.out.println(HtmlReport.write(
                 outcomes.stream()
-                        .map(outcome -> Page.Section.of(
+                        .map(outcome -> HtmlReport.Section.of(
                                 outcome.toRecord(),
                                 cells.size() == 1
                                         ? directory

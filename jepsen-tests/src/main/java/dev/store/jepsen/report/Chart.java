@@ -11,34 +11,34 @@ final class Chart {
     private static final int LEFT = 60;
     private static final int BOTTOM = 16;
 
-    private final Figures figures;
+    private final RunStatistics metrics;
     private final StringBuilder svg = new StringBuilder();
 
-    private Chart(Figures figures) {
-        this.figures = figures;
+    private Chart(RunStatistics metrics) {
+        this.metrics = metrics;
     }
 
     /** Returns the throughput chart and the latency chart. */
-    static String of(Figures figures) {
-        Chart chart = new Chart(figures);
+    static String of(RunStatistics metrics) {
+        Chart chart = new Chart(metrics);
         chart.draw(
                 "operations per second",
                 List.of(
-                        new Line("ok", "ok", Figures.Second::ok),
-                        new Line("failed", "fail", Figures.Second::failed),
-                        new Line("unknown", "info", Figures.Second::unknown)));
+                        new Line("ok", "ok", RunStatistics.Second::ok),
+                        new Line("failed", "fail", RunStatistics.Second::failed),
+                        new Line("unknown", "info", RunStatistics.Second::unknown)));
         chart.draw(
                 "latency of successful operations in ms",
                 List.of(
-                        new Line("p99", "p99", Figures.Second::p99Ms),
-                        new Line("median", "p50", Figures.Second::medianMs)));
+                        new Line("p99", "p99", RunStatistics.Second::p99Ms),
+                        new Line("median", "p50", RunStatistics.Second::medianMs)));
         return chart.svg.toString();
     }
 
-    private record Line(String name, String style, ToDoubleFunction<Figures.Second> value) {}
+    private record Line(String name, String style, ToDoubleFunction<RunStatistics.Second> value) {}
 
     private void draw(String title, List<Line> lines) {
-        List<Figures.Second> seconds = figures.seconds();
+        List<RunStatistics.Second> seconds = metrics.seconds();
         double most = 1;
         for (Line line : lines) {
             most = Math.max(
@@ -51,8 +51,8 @@ final class Chart {
                 "<svg viewBox='0 0 %d %d' class='chart' role='img'><title>%s</title>",
                 WIDTH,
                 HEIGHT,
-                Page.escape(title)));
-        for (Figures.Strike strike : figures.strikes()) {
+                HtmlReport.escape(title)));
+        for (RunStatistics.InjectedFault strike : metrics.strikes()) {
             add(String.format(
                     Locale.ROOT,
                     "<rect class='strike%s' x='%.1f' y='12' width='%.1f' height='%d'><title>%s, %.1f s to %.1f s</title></rect>",
@@ -60,12 +60,12 @@ final class Chart {
                     LEFT + strike.fromSeconds() * across,
                     Math.max(1.5, (strike.untilSeconds() - strike.fromSeconds()) * across),
                     HEIGHT - BOTTOM - 12,
-                    Page.escape(strike.name()),
+                    HtmlReport.escape(strike.name()),
                     strike.fromSeconds(),
                     strike.untilSeconds()));
         }
         add(String.format(
-                Locale.ROOT, "<text x='2' y='10'>%s</text><text x='2' y='24'>%.0f</text>", Page.escape(title), most));
+                Locale.ROOT, "<text x='2' y='10'>%s</text><text x='2' y='24'>%.0f</text>", HtmlReport.escape(title), most));
         add(String.format(Locale.ROOT, "<text x='2' y='%d'>0</text>", HEIGHT - BOTTOM));
         for (Line line : lines) {
             StringBuilder points = new StringBuilder();

@@ -22,7 +22,7 @@ public record FailoverTimes(
         List<FailoverTimes> rows = new ArrayList<>();
         for (String fault : Failover.FAULTS) {
             List<Failover> all = runs.stream()
-                    .filter(RunRecord::judged)
+                    .filter(RunRecord::isConclusive)
                     .flatMap(run -> run.figures().failovers().stream())
                     .filter(failover -> failover.fault().equals(fault))
                     .toList();
@@ -37,9 +37,9 @@ public record FailoverTimes(
                         fault,
                         sorted.length,
                         all.size() - sorted.length,
-                        Figures.quantile(sorted, 0.5),
-                        Figures.quantile(sorted, 0.99),
-                        Figures.quantile(sorted, 1)));
+                        RunStatistics.quantile(sorted, 0.5),
+                        RunStatistics.quantile(sorted, 0.99),
+                        RunStatistics.quantile(sorted, 1)));
             }
         }
         return rows;

@@ -31,7 +31,7 @@ public record RunRecord(
         Map<String, Long> parts,
         List<String> reasons,
         List<String> faults,
-        Figures figures) {
+        RunStatistics figures) {
     /** The file name in the run's directory. */
     public static final String FILE = "outcome.json";
 
@@ -49,7 +49,7 @@ public record RunRecord(
     }
 
     /** Whether the run is conclusive. The operations and faults of inconclusive runs are not counted in totals. */
-    public boolean judged() {
+    public boolean isConclusive() {
         return !status.equals(INVALID);
     }
 }

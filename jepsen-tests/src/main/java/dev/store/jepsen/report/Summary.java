@@ -76,12 +76,12 @@ public record Summary(
      * @param repeated the number of earlier inconclusive runs that were repeated
      */
     public static Summary of(List<RunRecord> runs, int repeated) {
-        List<RunRecord> judged = runs.stream().filter(RunRecord::judged).toList();
+        List<RunRecord> judged = runs.stream().filter(RunRecord::isConclusive).toList();
         Map<String, Long> faults = new TreeMap<>();
         Map<String, Map<Recovery, Long>> recoveries = new TreeMap<>();
         for (RunRecord run : judged) {
             run.figures().strikes().stream()
-                    .filter(Figures.Strike::bit)
+                    .filter(RunStatistics.InjectedFault::bit)
                     .forEach(strike -> faults.merge(strike.name(), 1L, Long::sum));
             run.faults().forEach(line -> count(line, recoveries));
         }
@@ -90,13 +90,13 @@ public record Summary(
                 with(runs, RunRecord.VIOLATION),
                 with(runs, RunRecord.INVALID),
                 (int) runs.stream()
-                        .filter(run -> !run.judged() && run.undecided() > 0)
+                        .filter(run -> !run.isConclusive() && run.undecided() > 0)
                         .count(),
                 repeated,
                 judged.stream().mapToLong(run -> run.figures().ok()).sum(),
                 judged.stream().mapToLong(run -> run.figures().failed()).sum(),
                 judged.stream().mapToLong(run -> run.figures().unknown()).sum(),
-                judged.stream().mapToLong(run -> run.figures().bites()).sum(),
+                judged.stream().mapToLong(run -> run.figures().effectiveFaults()).sum(),
                 faults,
                 longestSilence(judged),
                 rows(runs),
@@ -137,7 +137,7 @@ public record Summary(
 
     private static int longestSilence(List<RunRecord> runs) {
         return runs.stream()
-                .mapToInt(run -> run.figures().longestSilence())
+                .mapToInt(run -> run.figures().longestOutage())
                 .max()
                 .orElse(0);
     }
@@ -151,14 +151,14 @@ public record Summary(
         List<Row> rows = new ArrayList<>();
         for (List<RunRecord> some : byPair.values()) {
             RunRecord first = some.get(0);
-            List<RunRecord> judged = some.stream().filter(RunRecord::judged).toList();
+            List<RunRecord> judged = some.stream().filter(RunRecord::isConclusive).toList();
             rows.add(new Row(
                     first.workload(),
                     first.fault(),
                     some.size(),
                     judged.stream().mapToLong(run -> run.figures().ok()).sum(),
                     judged.stream().mapToLong(run -> run.figures().unknown()).sum(),
-                    judged.stream().mapToLong(run -> run.figures().bites()).sum(),
+                    judged.stream().mapToLong(run -> run.figures().effectiveFaults()).sum(),
                     longestSilence(judged),
                     worst(some)));
         }

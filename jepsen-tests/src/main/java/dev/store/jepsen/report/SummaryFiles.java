@@ -13,9 +13,9 @@ public final class SummaryFiles {
     private SummaryFiles() {}
 
     /** Writes both files into a directory. */
-    public static void write(Summary summary, Path folder) {
-        JsonFile.write(folder.resolve("summary.json"), summary);
-        Path file = folder.resolve("summary.md");
+    public static void write(Summary summary, Path directory) {
+        JsonFile.write(directory.resolve("summary.json"), summary);
+        Path file = directory.resolve("summary.md");
         try {
             Files.writeString(file, markdown(summary));
         } catch (IOException e) {

@@ -25,7 +25,7 @@ public record Witness(List<Operation> calls, Set<Long> named) {
     public static final Witness NONE = new Witness(List.of(), Set.of());
 
     private static final Pattern PLACE = Pattern.compile("#(\\d+)");
-    private static final int MOST = 40;
+    private static final int MAX_OPERATIONS = 40;
     private static final int ROW = 22;
     private static final int LEFT = 90;
     private static final int WIDTH = 1000;
@@ -72,7 +72,7 @@ public record Witness(List<Operation> calls, Set<Long> named) {
         List<Operation> shown = new ArrayList<>(named);
         for (Operation call : all) {
             boolean overlaps = call.begin().index() <= until && call.endIndex() >= from;
-            if (shown.size() < MOST
+            if (shown.size() < MAX_OPERATIONS
                     && overlaps
                     && !call.key().isEmpty()
                     && keys.contains(call.key())
@@ -132,8 +132,8 @@ public record Witness(List<Operation> calls, Set<Long> named) {
                     width,
                     x + 3,
                     row * ROW + 15,
-                    Page.escape(shortly(call)),
-                    Page.escape(call.toString())));
+                    HtmlReport.escape(label(call)),
+                    HtmlReport.escape(call.toString())));
         }
         svg.append(String.format(
                 Locale.ROOT,
@@ -145,7 +145,7 @@ public record Witness(List<Operation> calls, Set<Long> named) {
         return svg.toString();
     }
 
-    private static String shortly(Operation call) {
+    private static String label(Operation call) {
         Object what = call.f().contains("read") || call.argument() == null ? call.result() : call.argument();
         String text = call.f() + " " + call.key() + " " + what;
         return text.length() > 40 ? text.substring(0, 39) + "…" : text;

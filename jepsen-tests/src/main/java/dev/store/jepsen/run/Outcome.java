@@ -1,8 +1,8 @@
 package dev.store.jepsen.run;
 
 import dev.store.jepsen.checker.Verdict;
-import dev.store.jepsen.report.Figures;
 import dev.store.jepsen.report.RunRecord;
+import dev.store.jepsen.report.RunStatistics;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ public record Outcome(
         List<String> reasons,
         List<Verdict> verdicts,
         List<String> faults,
-        Figures figures,
+        RunStatistics figures,
         long seconds,
         Map<String, Long> parts) {
     public Outcome {
@@ -93,8 +93,8 @@ public record Outcome(
                 status,
                 figures.ok(),
                 figures.unknown(),
-                figures.bites(),
-                figures.longestSilence(),
+                figures.effectiveFaults(),
+                figures.longestOutage(),
                 seconds,
                 reasons.isEmpty() ? "" : "\n  " + String.join("\n  ", reasons));
     }

@@ -15,9 +15,9 @@ import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Capability;
 import dev.store.jepsen.nemesis.FaultGroup;
-import dev.store.jepsen.report.Figures;
 import dev.store.jepsen.report.JsonFile;
 import dev.store.jepsen.report.RunRecord;
+import dev.store.jepsen.report.RunStatistics;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -132,7 +132,7 @@ public final class Runner {
         history.writeTo(folder);
         Outcome.Status status = played;
         List<Verdict> verdicts = played == Outcome.Status.VALID ? Judge.verdicts(history) : List.of();
-        Figures figures = Figures.of(history);
+        RunStatistics figures = RunStatistics.of(history);
         if (played == Outcome.Status.VALID) {
             status = weigh(cell, verdicts, figures, reasons);
         } else if (cell.faults() != FaultGroup.RESTORE) {
@@ -172,7 +172,7 @@ public final class Runner {
         }
     }
 
-    private static Outcome.Status weigh(Cell cell, List<Verdict> verdicts, Figures figures, List<String> reasons) {
+    private static Outcome.Status weigh(Cell cell, List<Verdict> verdicts, RunStatistics figures, List<String> reasons) {
         Outcome.Status status = worst(verdicts, reasons);
         if (status != Outcome.Status.VALID) {
             return status;
@@ -182,7 +182,7 @@ public final class Runner {
             reasons.add("too few operations: " + figures.ok() + " succeeded (expected: at least " + least + ")");
             return Outcome.Status.INVALID_RUN;
         }
-        if (cell.faults() != FaultGroup.NONE && figures.bites() == 0) {
+        if (cell.faults() != FaultGroup.NONE && figures.effectiveFaults() == 0) {
             reasons.add("no fault took effect");
             return Outcome.Status.INVALID_RUN;
         }

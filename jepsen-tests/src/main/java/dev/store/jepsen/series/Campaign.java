@@ -22,7 +22,7 @@ public final class Campaign {
     public boolean run(Series series) {
         for (int round = 0; bites < plan.bites() && fruitless < PATIENCE; round++) {
             RunRecord run = series.take(plan.cell(round));
-            long more = run.judged() ? run.figures().bites() : 0;
+            long more = run.isConclusive() ? run.figures().effectiveFaults() : 0;
             bites += more;
             fruitless = more == 0 ? fruitless + 1 : 0;
         }

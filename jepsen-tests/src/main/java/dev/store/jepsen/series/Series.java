@@ -1,7 +1,7 @@
 package dev.store.jepsen.series;
 
+import dev.store.jepsen.report.HtmlReport;
 import dev.store.jepsen.report.JsonFile;
-import dev.store.jepsen.report.Page;
 import dev.store.jepsen.report.RunRecord;
 import dev.store.jepsen.report.Summary;
 import dev.store.jepsen.report.SummaryFiles;
@@ -32,7 +32,7 @@ public final class Series {
     private final Runs runs;
     private final Predicate<RunRecord> counts;
     private final PrintStream out;
-    private final List<Page.Section> sections = new ArrayList<>();
+    private final List<HtmlReport.Section> sections = new ArrayList<>();
 
     /** Executes runs on one cluster, and saves each in its own directory. */
     public interface Runs {
@@ -78,14 +78,14 @@ public final class Series {
             Optional<RunRecord> found = found(cell);
             if (found.isPresent() && stays(found.get())) {
                 out.println("reusing " + cell + ": " + found.get().status());
-                sections.add(Page.Section.of(found.get(), place));
+                sections.add(HtmlReport.Section.of(found.get(), place));
                 continue;
             }
-            (found.isPresent() && !found.get().judged() ? alone : together).add(cell);
+            (found.isPresent() && !found.get().isConclusive() ? alone : together).add(cell);
             if (Files.exists(place)) {
                 putAside(
                         place,
-                        found.map(run -> run.judged() ? EARLIER : INVALID).orElse(STOPPED));
+                        found.map(run -> run.isConclusive() ? EARLIER : INVALID).orElse(STOPPED));
             }
         }
         if (!together.isEmpty()) {
@@ -98,9 +98,9 @@ public final class Series {
         List<RunRecord> done = runs.run(cells, this::place);
         for (int i = 0; i < cells.size(); i++) {
             Path place = place(cells.get(i));
-            Page.Section section = Page.Section.of(done.get(i), place);
+            HtmlReport.Section section = HtmlReport.Section.of(done.get(i), place);
             sections.add(section);
-            String unused = Page.write(List.of(section), place);
+            String unused = HtmlReport.write(List.of(section), place);
         }
         out.println(write());
     }
@@ -122,16 +122,16 @@ public final class Series {
     }
 
     Summary summary() {
-        return Summary.of(sections.stream().map(Page.Section::run).toList(), setAside());
+        return Summary.of(sections.stream().map(HtmlReport.Section::run).toList(), setAside());
     }
 
     private String write() {
         SummaryFiles.write(summary(), folder);
-        return Page.write(sections, folder);
+        return HtmlReport.write(sections, folder);
     }
 
     private boolean stays(RunRecord run) {
-        return run.judged() && counts.test(run);
+        return run.isConclusive() && counts.test(run);
     }
 
     /** The saved result of a cell. Empty if there is none, or if the run was interrupted. */

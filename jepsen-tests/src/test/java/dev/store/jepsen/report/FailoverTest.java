@@ -18,7 +18,7 @@ class FailoverTest {
     private final List<Op> ops = new ArrayList<>();
 
     @Test
-    void itEndsWithTheFirstWriteThatWasSentWhenAllHarmWasDone() {
+    void aFailoverLastsUntilTheFirstWriteSentAfterTheFault() {
         line(1, 900, OpType.INVOKE, "write", null, Map.of());
         line(9, 950, OpType.INVOKE, "nemesis-kill-leader", null, Map.of());
         // This write was sent before the leader was killed, so the old leader may have acknowledged it.
@@ -49,7 +49,7 @@ class FailoverTest {
     }
 
     @Test
-    void oneWithoutALaterWriteIsTold() {
+    void aFailoverWithoutALaterWriteIsReported() {
         line(1, 900, OpType.INVOKE, "add", 1L, Map.of());
         line(1, 910, OpType.OK, "add", 1L, Map.of());
         line(9, 950, OpType.INVOKE, "nemesis-kill-all", null, Map.of());
@@ -73,7 +73,7 @@ class FailoverTest {
     }
 
     @Test
-    void timesAreTheMedianTheNinetyNinthOfAHundredAndTheMost() {
+    void timesAreTheMedianP99AndMaximum() {
         for (int i = 1; i <= 200; i++) {
             long struck = i * 100_000L;
             line(9, struck, OpType.INVOKE, "nemesis-kill-leader", null, Map.of());
@@ -87,11 +87,11 @@ class FailoverTest {
     }
 
     private RunRecord record() {
-        return SummaryTest.record("set", "kill-leader", RunRecord.VALID, Figures.of(new History(ops)), List.of());
+        return SummaryTest.record("set", "kill-leader", RunRecord.VALID, RunStatistics.of(new History(ops)), List.of());
     }
 
     private List<Failover> failovers() {
-        return Figures.of(new History(ops)).failovers();
+        return RunStatistics.of(new History(ops)).failovers();
     }
 
     private void line(long process, long ms, OpType type, String f, @Nullable Object value, Map<String, Object> facts) {

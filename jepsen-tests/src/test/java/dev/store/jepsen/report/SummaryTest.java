@@ -12,12 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the summary of several runs, and its Markdown and JSON files. */
 public class SummaryTest {
-    private final RunRecord good = record("set", "kill", RunRecord.VALID, figures(100, 2, "kill-all"), List.of());
-    private final RunRecord bad = record("set", "kill", RunRecord.VIOLATION, figures(10, 1, "kill-one"), List.of());
-    private final RunRecord empty = record("bank", "none", RunRecord.INVALID, figures(5, 1, "kill-one"), List.of());
+    private final RunRecord good = record("set", "kill", RunRecord.VALID, metrics(100, 2, "kill-all"), List.of());
+    private final RunRecord bad = record("set", "kill", RunRecord.VIOLATION, metrics(10, 1, "kill-one"), List.of());
+    private final RunRecord empty = record("bank", "none", RunRecord.INVALID, metrics(5, 1, "kill-one"), List.of());
 
     @Test
-    void whatAnInvalidRunDidCountsForNothing() {
+    void anInvalidRunIsExcludedFromTheTotals() {
         Summary summary = Summary.of(List.of(good, bad, empty), 4);
 
         assertThat(summary.histories()).isEqualTo(3);
@@ -38,7 +38,7 @@ public class SummaryTest {
     }
 
     @Test
-    void waysInWhichDamagedNodesCameBackAreCounted() {
+    void recoveriesFromCorruptionAreCounted() {
         List<String> log = List.of(
                 "flip-bytes: db/CURRENT: 2 bytes flipped at 3; back by itself; cluster recovered after 900 ms",
                 "flip-bytes: db/1.sst: 2 bytes flipped at 3; stopped with 70; replaced; cluster"
@@ -48,7 +48,7 @@ public class SummaryTest {
                 "n2 had shut itself down: stopped with 70; replaced");
 
         Summary summary =
-                Summary.of(List.of(record("set", "corruption", RunRecord.VALID, figures(1, 1, "flip-bytes"), log)), 0);
+                Summary.of(List.of(record("set", "corruption", RunRecord.VALID, metrics(1, 1, "flip-bytes"), log)), 0);
 
         assertThat(summary.recoveries())
                 .isEqualTo(Map.of(
@@ -59,26 +59,26 @@ public class SummaryTest {
     }
 
     @Test
-    void bothFilesHaveTheFailovers(@TempDir Path folder) throws Exception {
-        Figures figures = new Figures(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
+    void bothFilesHaveTheFailovers(@TempDir Path directory) throws Exception {
+        RunStatistics metrics = new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
 
         SummaryFiles.write(
-                Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, figures, List.of())), 0), folder);
+                Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, metrics, List.of())), 0), directory);
 
-        assertThat(Files.readString(folder.resolve("summary.md")))
+        assertThat(Files.readString(directory.resolve("summary.md")))
                 .contains("| `kill-leader` | 1 | 1.50 | 1.50 | 1.50 | 0 |")
                 .contains("| `set` | `kill-leader` | 1 | 7 | 0 | 0 | 0 | VALID |");
-        assertThat(Files.readString(folder.resolve("summary.json"))).contains("\"medianSeconds\": 1.5");
+        assertThat(Files.readString(directory.resolve("summary.json"))).contains("\"medianSeconds\": 1.5");
     }
 
     /** Returns run statistics with the given numbers of successful operations and effective faults. */
-    public static Figures figures(long ok, int bites, String fault) {
-        Figures.Strike strike = new Figures.Strike(fault, 1, 2, 0.5, true);
-        return new Figures(ok, 1, 0, List.of(), java.util.Collections.nCopies(bites, strike), List.of());
+    public static RunStatistics metrics(long ok, int bites, String fault) {
+        RunStatistics.InjectedFault strike = new RunStatistics.InjectedFault(fault, 1, 2, 0.5, true);
+        return new RunStatistics(ok, 1, 0, List.of(), java.util.Collections.nCopies(bites, strike), List.of());
     }
 
     /** Returns the record of a run. */
-    public static RunRecord record(String workload, String fault, String status, Figures figures, List<String> faults) {
-        return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, figures);
+    public static RunRecord record(String workload, String fault, String status, RunStatistics metrics, List<String> faults) {
+        return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, metrics);
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.report.Failover;
-import dev.store.jepsen.report.Figures;
 import dev.store.jepsen.report.JsonFile;
 import dev.store.jepsen.report.RunRecord;
+import dev.store.jepsen.report.RunStatistics;
 import dev.store.jepsen.report.SummaryTest;
 import dev.store.jepsen.run.Cell;
 import dev.store.jepsen.run.Size;
@@ -232,12 +232,12 @@ class SeriesTest {
     }
 
     private RunRecord run(Cell cell, String status) {
-        Figures counted = SummaryTest.figures(100, 2, "kill-leader");
-        Figures figures = new Figures(
+        RunStatistics counted = SummaryTest.metrics(100, 2, "kill-leader");
+        RunStatistics figures = new RunStatistics(
                 counted.ok(),
                 counted.failed(),
                 counted.unknown(),
-                List.of(new Figures.Second(100, 1, 0, 1.5, 9.25)),
+                List.of(new RunStatistics.Second(100, 1, 0, 1.5, 9.25)),
                 counted.strikes(),
                 List.of(new Failover("kill-leader", 1.25), new Failover("kill-leader", null)));
         return new RunRecord(

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Writes a self-contained HTML report on one or more runs. */
-public final class Page {
+public final class HtmlReport {
     private static final String STYLE = """
             body { font: 15px/1.45 system-ui, sans-serif; margin: 2em auto; max-width: 1060px; padding: 0 1em; color: #1b1f24; }
             h1 { font-size: 1.5em; } h2 { font-size: 1.15em; margin-top: 2em; }
@@ -30,7 +30,7 @@ public final class Page {
             .witness .named rect { stroke: #c53030; stroke-width: 2; } .grid { stroke: #e3e6ea; }
             """;
 
-    private Page() {}
+    private HtmlReport() {}
 
     /**
      * The section for one run.
@@ -49,10 +49,10 @@ public final class Page {
     }
 
     /** Writes {@code index.html} into a directory and returns its path. */
-    public static String write(List<Section> sections, Path folder) {
-        Path file = folder.resolve("index.html");
+    public static String write(List<Section> sections, Path directory) {
+        Path file = directory.resolve("index.html");
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.writeString(file, html(sections));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
@@ -73,7 +73,7 @@ public final class Page {
     private static String totals(List<Section> sections) {
         List<RunRecord> runs = sections.stream().map(Section::run).toList();
         Summary summary = Summary.of(runs, 0);
-        return silences(sections)
+        return outages(sections)
                 + failovers(summary)
                 + String.format(
                         Locale.ROOT,
@@ -100,25 +100,25 @@ public final class Page {
     }
 
     /** Tabulates the median and the maximum of the longest outage during each kind of fault. */
-    private static String silences(List<Section> sections) {
+    private static String outages(List<Section> sections) {
         Map<String, List<Double>> byFault = new TreeMap<>();
         for (Section section : sections) {
-            for (Figures.Strike strike : section.run().figures().strikes()) {
+            for (RunStatistics.InjectedFault strike : section.run().figures().strikes()) {
                 byFault.computeIfAbsent(strike.name(), name -> new ArrayList<>())
                         .add(strike.silenceSeconds());
             }
         }
         StringBuilder table = new StringBuilder("<details><summary>Longest time without a successful operation, by"
                 + " fault</summary><table><tr><th>fault</th><th>count</th><th>median, s</th><th>max, s</th></tr>");
-        byFault.forEach((name, silences) -> {
-            Collections.sort(silences);
+        byFault.forEach((name, outages) -> {
+            Collections.sort(outages);
             table.append(String.format(
                     Locale.ROOT,
                     "<tr><td>%s</td><td>%d</td><td>%.1f</td><td>%.1f</td></tr>",
                     escape(name),
-                    silences.size(),
-                    silences.get(silences.size() / 2),
-                    silences.get(silences.size() - 1)));
+                    outages.size(),
+                    outages.get(outages.size() / 2),
+                    outages.get(outages.size() - 1)));
         });
         return table.append("</table></details>").toString();
     }
@@ -185,7 +185,7 @@ public final class Page {
                 section.run().figures().ok(),
                 section.run().figures().failed(),
                 section.run().figures().unknown(),
-                section.run().figures().bites()));
+                section.run().figures().effectiveFaults()));
         html.append("<ol>");
         section.run()
                 .faults()

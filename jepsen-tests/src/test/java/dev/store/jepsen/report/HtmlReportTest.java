@@ -9,11 +9,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the HTML report of a run. */
-class PageTest {
+class HtmlReportTest {
     private final HistoryRecorder recorder = new HistoryRecorder();
 
     @Test
-    void aPageTellsTheVerdictTheFaultsAndTheOperationsOfAViolation() {
+    void theReportShowsTheVerdictTheFaultsAndTheOperationsOfAViolation() {
         HistoryRecorder.Worker client = recorder.worker();
         client.invoke("write", "<1>", Map.of("key", "k"));
         client.ok(null, Map.of("revision", 2L));
@@ -26,7 +26,7 @@ class PageTest {
         List<String> reasons = List.of("linearizable: INVALID\n  key k: no order explains #2 process 0 read");
 
         Witness witness = Witness.of(history, reasons);
-        String page = Page.html(List.of(new Page.Section(
+        String page = HtmlReport.html(List.of(new HtmlReport.Section(
                 new RunRecord(
                         "register",
                         "kill",
@@ -39,7 +39,7 @@ class PageTest {
                         Map.of(),
                         reasons,
                         List.of("kill-leader: gone"),
-                        Figures.of(history)),
+                        RunStatistics.of(history)),
                 witness)));
 
         assertThat(witness.calls()).extracting(call -> call.f()).containsExactly("read");
@@ -50,7 +50,7 @@ class PageTest {
     }
 
     @Test
-    void figuresCountTrafficOnly() {
+    void statisticsCountOnlyClientOperations() {
         HistoryRecorder.Worker client = recorder.worker();
         client.invoke("run", "register", Map.of());
         client.ok(null, Map.of());
@@ -59,10 +59,10 @@ class PageTest {
         client.invoke("add", 2L, Map.of());
         client.info("CONNECTION_LOST", Map.of());
 
-        Figures figures = Figures.of(recorder.history());
+        RunStatistics metrics = RunStatistics.of(recorder.history());
 
-        assertThat(figures.ok()).isEqualTo(1);
-        assertThat(figures.unknown()).isEqualTo(1);
-        assertThat(figures.bites()).isZero();
+        assertThat(metrics.ok()).isEqualTo(1);
+        assertThat(metrics.unknown()).isEqualTo(1);
+        assertThat(metrics.effectiveFaults()).isZero();
     }
 }

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
  * @param strikes the injected faults
  * @param failovers the failover times after faults that hit the leader
  */
-public record Figures(
-        long ok, long failed, long unknown, List<Second> seconds, List<Strike> strikes, List<Failover> failovers) {
+public record RunStatistics(
+        long ok, long failed, long unknown, List<Second> seconds, List<InjectedFault> strikes, List<Failover> failovers) {
     /** The operations in a history that record facts about the run, and are not client requests. */
-    private static final Set<String> ABOUT = Set.of(
+    private static final Set<String> METADATA_OPERATIONS = Set.of(
             "run", "timeline", "watched", "compare-members", "subscription", "observation", "lease-gone", "compact");
 
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    public Figures {
+    public RunStatistics {
         seconds = List.copyOf(seconds);
         strikes = List.copyOf(strikes);
         failovers = List.copyOf(failovers);
@@ -53,15 +53,15 @@ public record Figures(
      * @param silenceSeconds the longest outage (time without a successful operation) that overlaps the fault
      * @param bit whether there is evidence that the fault took effect
      */
-    public record Strike(String name, double fromSeconds, double untilSeconds, double silenceSeconds, boolean bit) {}
+    public record InjectedFault(String name, double fromSeconds, double untilSeconds, double silenceSeconds, boolean bit) {}
 
     /** Whether an operation is a client request, as opposed to a fault or a fact about the run. */
     public static boolean isTraffic(Operation call) {
-        return !ABOUT.contains(call.f()) && !call.f().startsWith("nemesis-");
+        return !METADATA_OPERATIONS.contains(call.f()) && !call.f().startsWith("nemesis-");
     }
 
     /** Computes the statistics of a history. */
-    public static Figures of(History history) {
+    public static RunStatistics of(History history) {
         List<Operation> calls = history.calls();
         double end = history.ops().isEmpty()
                 ? 0
@@ -73,17 +73,17 @@ public record Figures(
             latencies.add(new ArrayList<>());
             counts.add(new EnumMap<>(OpType.class));
         }
-        List<Strike> strikes = new ArrayList<>();
-        double[] answers = answers(calls);
+        List<InjectedFault> strikes = new ArrayList<>();
+        double[] responses = successTimes(calls);
         EnumMap<OpType, Integer> totals = new EnumMap<>(OpType.class);
         for (Operation call : calls) {
             double until = call.end() == null ? end : call.end().time() / NANOS;
             if (call.f().startsWith("nemesis-")) {
-                strikes.add(new Strike(
+                strikes.add(new InjectedFault(
                         call.f().substring("nemesis-".length()),
                         call.begin().time() / NANOS,
                         until,
-                        silence(answers, call.begin().time() / NANOS, until),
+                        longestGap(responses, call.begin().time() / NANOS, until),
                         call.outcome() == OpType.OK));
             } else if (isTraffic(call)) {
                 counts.get((int) until).merge(call.outcome(), 1, Integer::sum);
@@ -106,7 +106,7 @@ public record Figures(
                     quantile(sorted, 0.5),
                     quantile(sorted, 0.99)));
         }
-        return new Figures(
+        return new RunStatistics(
                 totals.getOrDefault(OpType.OK, 0),
                 totals.getOrDefault(OpType.FAIL, 0),
                 totals.getOrDefault(OpType.INFO, 0),
@@ -115,7 +115,7 @@ public record Figures(
                 Failover.of(calls));
     }
 
-    private static double[] answers(List<Operation> calls) {
+    private static double[] successTimes(List<Operation> calls) {
         return calls.stream()
                 .filter(call -> isTraffic(call) && call.outcome() == OpType.OK && call.end() != null)
                 .mapToDouble(call -> call.end() == null ? 0 : call.end().time() / NANOS)
@@ -123,11 +123,11 @@ public record Figures(
                 .toArray();
     }
 
-    private static double silence(double[] answers, double from, double until) {
+    private static double longestGap(double[] responses, double from, double until) {
         double longest = 0;
-        for (int i = 1; i < answers.length; i++) {
-            if (answers[i] >= from && answers[i - 1] <= until) {
-                longest = Math.max(longest, answers[i] - answers[i - 1]);
+        for (int i = 1; i < responses.length; i++) {
+            if (responses[i] >= from && responses[i - 1] <= until) {
+                longest = Math.max(longest, responses[i] - responses[i - 1]);
             }
         }
         return longest;
@@ -139,12 +139,12 @@ public record Figures(
     }
 
     /** The number of faults that took effect. */
-    public long bites() {
-        return strikes.stream().filter(Strike::bit).count();
+    public long effectiveFaults() {
+        return strikes.stream().filter(InjectedFault::bit).count();
     }
 
     /** The longest outage in seconds: the longest gap between two successful operations. */
-    public int longestSilence() {
+    public int longestOutage() {
         int longest = 0;
         int last = -1;
         for (int i = 0; i < seconds.size(); i++) {
