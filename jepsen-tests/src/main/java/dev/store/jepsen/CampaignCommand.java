@@ -1,10 +1,10 @@
 package dev.store.jepsen;
 
 import dev.store.jepsen.nemesis.FaultGroup;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.RunResult;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;
-import dev.store.jepsen.run.Tampering;
+import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.run.WorkloadKind;
 import dev.store.jepsen.series.Campaign;
 import dev.store.jepsen.series.CampaignPlan;
@@ -50,26 +50,26 @@ final class CampaignCommand implements Callable<Integer> {
     public Integer call() {
         CampaignPlan plan = resume == null ? plan() : resumed(resume);
         Path directory = resume == null
-                ? options.directory("campaign-" + plan.workload().word() + "-"
+                ? options.directory("campaign-" + plan.workload().cliName() + "-"
                         + plan.faults().cliName())
                 : resume;
         if (resume == null) {
             plan.keep(directory);
         }
-        Runner runner = new Runner(System.out, !plan.loopback(), Tampering.NONE);
+        Runner runner = new Runner(System.out, !plan.loopback(), SeededDefects.NONE);
         runner.prepare();
         Campaign campaign = new Campaign(plan);
         Series series = new Series(
                 directory,
                 (cells, places) -> runner.run(cells, places).stream()
-                        .map(Outcome::toRecord)
+                        .map(RunResult::toRecord)
                         .toList(),
                 run -> true,
                 System.out);
         boolean enough = campaign.run(series);
         int exitCode = series.finish();
         System.out.println(campaign.bites() + " faults took effect (target: " + plan.bites() + ")");
-        return exitCode == 0 && !enough ? Outcome.Status.INVALID_RUN.exitCode() : exitCode;
+        return exitCode == 0 && !enough ? RunResult.Status.INVALID_RUN.exitCode() : exitCode;
     }
 
     private CampaignPlan plan() {
@@ -84,7 +84,7 @@ final class CampaignCommand implements Callable<Integer> {
         }
         RunOptions.requirePossible(WorkloadKind.of(workload), faults);
         int time = seconds == null ? DEFAULT_SECONDS : seconds;
-        Cell first = options.cell(WorkloadKind.of(workload), faults, time, options.seed());
+        RunSpec first = options.cell(WorkloadKind.of(workload), faults, time, options.seed());
         return new CampaignPlan(
                 first.workload(),
                 faults,
@@ -99,7 +99,7 @@ final class CampaignCommand implements Callable<Integer> {
 
     private CampaignPlan resumed(Path directory) {
         CampaignPlan plan = CampaignPlan.of(directory);
-        Plans.same("--workload", workload, plan.workload().word());
+        Plans.same("--workload", workload, plan.workload().cliName());
         Plans.same("--fault", fault, plan.faults().cliName());
         Plans.same("--bites", bites, plan.bites());
         Plans.same("--time", seconds, plan.seconds());

@@ -2,8 +2,8 @@ package dev.store.jepsen;
 
 import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.history.History;
-import dev.store.jepsen.run.Judge;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.HistoryChecks;
+import dev.store.jepsen.run.RunResult;
 import dev.store.jepsen.run.Runner;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,9 +21,9 @@ final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         History history = History.read(file);
-        List<Verdict> verdicts = Judge.verdicts(history);
+        List<Verdict> verdicts = HistoryChecks.verdicts(history);
         verdicts.forEach(System.out::println);
-        Outcome.Status status = Runner.worst(verdicts, new ArrayList<>());
+        RunResult.Status status = Runner.worst(verdicts, new ArrayList<>());
         System.out.println(status);
         return status.exitCode();
     }

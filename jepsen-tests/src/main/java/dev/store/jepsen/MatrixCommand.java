@@ -2,10 +2,10 @@ package dev.store.jepsen;
 
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.nemesis.FaultGroup;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.RunResult;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;
-import dev.store.jepsen.run.Tampering;
+import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.series.Matrix;
 import dev.store.jepsen.series.MatrixPlan;
 import dev.store.jepsen.series.Plans;
@@ -88,13 +88,13 @@ final class MatrixCommand implements Callable<Integer> {
         if (resume == null) {
             plan.keep(directory);
         }
-        Runner runner = new Runner(System.out, !plan.loopback(), Tampering.NONE);
+        Runner runner = new Runner(System.out, !plan.loopback(), SeededDefects.NONE);
         runner.prepare();
         String build = Distribution.find().build();
         Series series = new Series(
                 directory,
                 (cells, places) -> runner.run(cells, places).stream()
-                        .map(Outcome::toRecord)
+                        .map(RunResult::toRecord)
                         .toList(),
                 run -> !renew || run.build().equals(build),
                 System.out);
@@ -105,7 +105,7 @@ final class MatrixCommand implements Callable<Integer> {
             return exitCode;
         }
         System.out.println(left + " of " + plan.cells().size() + " runs remain; continue with --resume " + directory);
-        return exitCode == 0 ? Outcome.Status.INVALID_RUN.exitCode() : exitCode;
+        return exitCode == 0 ? RunResult.Status.INVALID_RUN.exitCode() : exitCode;
     }
 
     private MatrixPlan plan() {
@@ -113,7 +113,7 @@ final class MatrixCommand implements Callable<Integer> {
         Pattern pattern = only == null ? ALL : only;
         int time = seconds == null ? chosen.seconds() : seconds;
         long seed = options.seed();
-        List<Cell> cells = new ArrayList<>();
+        List<RunSpec> cells = new ArrayList<>();
         for (int i = 0; i < chosen.seeds(); i++) {
             for (Tier.Pair pair : chosen.pairs()) {
                 FaultGroup faults = pair.faults();

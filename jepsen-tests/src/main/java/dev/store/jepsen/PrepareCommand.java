@@ -1,7 +1,7 @@
 package dev.store.jepsen;
 
 import dev.store.jepsen.cluster.PreparedState;
-import dev.store.jepsen.run.Size;
+import dev.store.jepsen.run.BackgroundLoad;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +18,7 @@ final class PrepareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Size size = options.size();
+        BackgroundLoad size = options.size();
         if (!size.hasState()) {
             throw new IllegalArgumentException("--keys: " + size.keys() + " (expected: at least 1)");
         }

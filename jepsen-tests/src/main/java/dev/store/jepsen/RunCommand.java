@@ -2,10 +2,10 @@ package dev.store.jepsen;
 
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.report.HtmlReport;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.RunResult;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;
-import dev.store.jepsen.run.Tampering;
+import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.run.WorkloadKind;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,17 +45,17 @@ final class RunCommand implements Callable<Integer> {
     public Integer call() {
         FaultGroup faults = FaultGroup.of(fault);
         long seed = options.seed();
-        List<Cell> cells = workloads.stream()
+        List<RunSpec> cells = workloads.stream()
                 .map(WorkloadKind::of)
                 .distinct()
                 .map(workload -> options.cell(workload, faults, seconds, seed))
                 .toList();
         cells.forEach(cell -> RunOptions.requirePossible(cell.workload(), faults));
-        Runner runner = new Runner(System.out, options.namespaces(), Tampering.NONE);
+        Runner runner = new Runner(System.out, options.namespaces(), SeededDefects.NONE);
         runner.prepare();
         Path directory = options.directory(cells.get(0).name());
         // A single workload writes to the directory itself. Several workloads each get a subdirectory.
-        List<Outcome> outcomes = runner.run(cells, cell -> cells.size() == 1 ? directory : directory.resolve(cell.name()));
+        List<RunResult> outcomes = runner.run(cells, cell -> cells.size() == 1 ? directory : directory.resolve(cell.name()));
         System.out.println(HtmlReport.write(
                 outcomes.stream()
                         .map(outcome -> HtmlReport.Section.of(
@@ -65,7 +65,7 @@ final class RunCommand implements Callable<Integer> {
                                         : directory.resolve(outcome.cell().name())))
                         .toList(),
                 directory));
-        return Outcome.Status.of(outcomes.stream().map(Outcome::status).toList())
+        return RunResult.Status.of(outcomes.stream().map(RunResult::status).toList())
                 .exitCode();
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.jepsen;
 
 import dev.store.jepsen.nemesis.FaultGroup;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Size;
+import dev.store.jepsen.run.BackgroundLoad;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.WorkloadKind;
 import dev.store.jepsen.series.Plans;
 import java.nio.file.Path;
@@ -52,8 +52,8 @@ final class RunOptions {
     @Option(names = "--tls", description = "Use TLS for nodes and clients, with certificates created for the run.")
     private boolean tls;
 
-    Size size() {
-        return new Size(keys, stateBytes, clients);
+    BackgroundLoad size() {
+        return new BackgroundLoad(keys, stateBytes, clients);
     }
 
     boolean namespaces() {
@@ -84,14 +84,14 @@ final class RunOptions {
         return seed == null ? System.currentTimeMillis() % 1_000_000 : seed;
     }
 
-    Cell cell(WorkloadKind workload, FaultGroup faults, int seconds, long chosen) {
+    RunSpec cell(WorkloadKind workload, FaultGroup faults, int seconds, long chosen) {
         if (nodes() != 3 && nodes() != 5) {
             throw new IllegalArgumentException("--nodes: " + nodes() + " (expected: 3 or 5)");
         }
         if (seconds < 1) {
             throw new IllegalArgumentException("--time: " + seconds + " (expected: at least 1)");
         }
-        return new Cell(workload, faults, seconds, nodes(), chosen, size(), tls);
+        return new RunSpec(workload, faults, seconds, nodes(), chosen, size(), tls);
     }
 
     /**
@@ -100,7 +100,7 @@ final class RunOptions {
     static void requirePossible(WorkloadKind workload, FaultGroup faults) {
         if (!workload.suits(faults)) {
             throw new IllegalArgumentException(
-                    "--fault: " + faults.cliName() + " (expected: another fault; the history of " + workload.word()
+                    "--fault: " + faults.cliName() + " (expected: another fault; the history of " + workload.cliName()
                             + " cannot be checked under this one, only those of set and application can)");
         }
         String obstacle = faults.unavailableReason();

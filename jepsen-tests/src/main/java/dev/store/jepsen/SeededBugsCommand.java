@@ -1,7 +1,7 @@
 package dev.store.jepsen;
 
 import dev.store.jepsen.run.Runner;
-import dev.store.jepsen.run.Tampering;
+import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.seed.SeededBugs;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -42,7 +42,7 @@ final class SeededBugsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        new Runner(System.out, options.namespaces(), Tampering.NONE).prepare();
+        new Runner(System.out, options.namespaces(), SeededDefects.NONE).prepare();
         List<SeededBugs.Catch> catches = new SeededBugs(System.out, options.namespaces(), seconds, attempts)
                 .run(only, options.seed(), options.directory("seeded-bugs"));
         long caught = catches.stream().filter(SeededBugs.Catch::caught).count();

@@ -35,7 +35,7 @@ enum Tier {
     record Pair(WorkloadKind workload, FaultGroup faults) {
         @Override
         public String toString() {
-            return workload.word() + ":" + faults.cliName();
+            return workload.cliName() + ":" + faults.cliName();
         }
     }
 

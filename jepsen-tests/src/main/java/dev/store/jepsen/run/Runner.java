@@ -46,7 +46,7 @@ public final class Runner {
 
     private final PrintStream out;
     private final boolean namespaces;
-    private final Tampering tampering;
+    private final SeededDefects tampering;
 
     /**
      * Creates a runner.
@@ -55,7 +55,7 @@ public final class Runner {
      * @param namespaces whether to put nodes in network namespaces where the machine allows it
      * @param tampering the bugs to seed into the nodes
      */
-    public Runner(PrintStream out, boolean namespaces, Tampering tampering) {
+    public Runner(PrintStream out, boolean namespaces, SeededDefects tampering) {
         this.out = out;
         this.namespaces = namespaces;
         this.tampering = tampering;
@@ -70,123 +70,123 @@ public final class Runner {
     }
 
     /** Executes a run, and saves its history, logs, faults and settings in a directory. */
-    public Outcome run(Cell cell, Path folder) {
-        return run(List.of(cell), one -> folder).get(0);
+    public RunResult run(RunSpec cell, Path directory) {
+        return run(List.of(cell), one -> directory).get(0);
     }
 
     /**
      * Runs several workloads on one cluster. Each has its own history, which is checked separately.
      *
      * @param cells cells that differ only in their workloads
-     * @param folders the output directory of each cell
+     * @param directories the output directory of each cell
      */
-    public List<Outcome> run(List<Cell> cells, Function<Cell, Path> folders) {
-        Laps laps = new Laps();
-        cells.forEach(cell -> out.println("run " + cell + " -> " + folders.apply(cell)));
+    public List<RunResult> run(List<RunSpec> cells, Function<RunSpec, Path> directories) {
+        PhaseTimer laps = new PhaseTimer();
+        cells.forEach(cell -> out.println("run " + cell + " -> " + directories.apply(cell)));
         HistoryRecorder recorder = new HistoryRecorder();
         List<HistoryRecorder> histories =
-                cells.stream().map(cell -> begun(cell, recorder)).toList();
+                cells.stream().map(cell -> startHistory(cell, recorder)).toList();
         List<String> reasons = new ArrayList<>();
         List<String> faults = new ArrayList<>();
-        Outcome.Status status;
+        RunResult.Status status;
         try (Cluster cluster = Cluster.start(layout(cells.get(0)))) {
             if (tampering.lyingSyncs()) {
                 cluster.nodes().forEach(node -> node.shim().lieAboutSyncs(true));
             }
             laps.end("start");
-            status = play(new Round(cells, cluster, recorder, histories, out), laps, reasons, faults);
-            cells.forEach(cell -> cluster.saveLogs(folders.apply(cell)));
+            status = execute(new ClusterRun(cells, cluster, recorder, histories, out), laps, reasons, faults);
+            cells.forEach(cell -> cluster.saveLogs(directories.apply(cell)));
         } catch (HarnessException e) {
-            status = Outcome.Status.INVALID_RUN;
+            status = RunResult.Status.INVALID_RUN;
             reasons.add("the cluster did not start: " + e.getMessage());
         }
         laps.end("end");
-        List<Outcome> outcomes = new ArrayList<>();
+        List<RunResult> outcomes = new ArrayList<>();
         for (int i = 0; i < cells.size(); i++) {
-            Path folder = folders.apply(cells.get(i));
-            Outcome outcome = judge(
-                    cells.get(i), histories.get(i).history(), folder, status, new ArrayList<>(reasons), faults, laps);
-            keep(outcome, folder);
+            Path directory = directories.apply(cells.get(i));
+            RunResult outcome = judge(
+                    cells.get(i), histories.get(i).history(), directory, status, new ArrayList<>(reasons), faults, laps);
+            save(outcome, directory);
             out.println(outcome.summary());
             outcomes.add(outcome);
         }
         return outcomes;
     }
 
-    private static HistoryRecorder begun(Cell cell, HistoryRecorder recorder) {
+    private static HistoryRecorder startHistory(RunSpec cell, HistoryRecorder recorder) {
         HistoryRecorder history = recorder.child();
         HistoryRecorder.Worker about = history.worker();
-        about.invoke("run", cell.toString(), Map.of("key", cell.workload().word()));
+        about.invoke("run", cell.toString(), Map.of("key", cell.workload().cliName()));
         about.ok(cell.toString(), Map.of());
         return history;
     }
 
-    private static Outcome judge(
-            Cell cell,
+    private static RunResult judge(
+            RunSpec cell,
             History history,
-            Path folder,
-            Outcome.Status played,
+            Path directory,
+            RunResult.Status played,
             List<String> reasons,
             List<String> faults,
-            Laps laps) {
-        history.writeTo(folder);
-        Outcome.Status status = played;
-        List<Verdict> verdicts = played == Outcome.Status.VALID ? Judge.verdicts(history) : List.of();
-        RunStatistics figures = RunStatistics.of(history);
-        if (played == Outcome.Status.VALID) {
-            status = weigh(cell, verdicts, figures, reasons);
+            PhaseTimer laps) {
+        history.writeTo(directory);
+        RunResult.Status status = played;
+        List<Verdict> verdicts = played == RunResult.Status.VALID ? HistoryChecks.verdicts(history) : List.of();
+        RunStatistics metrics = RunStatistics.of(history);
+        if (played == RunResult.Status.VALID) {
+            status = statusOf(cell, verdicts, metrics, reasons);
         } else if (cell.faults() != FaultGroup.RESTORE) {
             // This check needs no final reads, and names the cause when a lost write has broken the cluster.
             Optional<Verdict> early = MajoritySyncChecker.check(history.calls()).filter(verdict -> !verdict.valid());
             if (early.isPresent()) {
                 reasons.add(0, early.get().toString());
-                status = Outcome.Status.VIOLATION;
+                status = RunResult.Status.VIOLATION;
             }
         }
         laps.end("check");
-        return new Outcome(
+        return new RunResult(
                 cell,
                 Distribution.find().build(),
                 status,
                 reasons,
                 verdicts,
                 faults,
-                figures,
+                metrics,
                 laps.seconds(),
                 laps.millis());
     }
 
-    private static Outcome.Status play(Round round, Laps laps, List<String> reasons, List<String> faults) {
+    private static RunResult.Status execute(ClusterRun round, PhaseTimer laps, List<String> reasons, List<String> faults) {
         try {
-            round.play(laps);
-            return Outcome.Status.VALID;
+            round.execute(laps);
+            return RunResult.Status.VALID;
         } catch (IneffectiveFaultException e) {
             reasons.add(String.valueOf(e.getMessage()));
-            return Outcome.Status.INVALID_RUN;
+            return RunResult.Status.INVALID_RUN;
         } catch (HarnessException e) {
             reasons.add("the cluster misbehaved: " + e.getMessage());
-            return Outcome.Status.VIOLATION;
+            return RunResult.Status.VIOLATION;
         } finally {
             round.close();
             faults.addAll(round.faults());
         }
     }
 
-    private static Outcome.Status weigh(Cell cell, List<Verdict> verdicts, RunStatistics figures, List<String> reasons) {
-        Outcome.Status status = worst(verdicts, reasons);
-        if (status != Outcome.Status.VALID) {
+    private static RunResult.Status statusOf(RunSpec cell, List<Verdict> verdicts, RunStatistics metrics, List<String> reasons) {
+        RunResult.Status status = worst(verdicts, reasons);
+        if (status != RunResult.Status.VALID) {
             return status;
         }
-        long least = (long) cell.workload().floor() * cell.seconds() / 2;
-        if (figures.ok() < least) {
-            reasons.add("too few operations: " + figures.ok() + " succeeded (expected: at least " + least + ")");
-            return Outcome.Status.INVALID_RUN;
+        long least = (long) cell.workload().baseRate() * cell.seconds() / 2;
+        if (metrics.ok() < least) {
+            reasons.add("too few operations: " + metrics.ok() + " succeeded (expected: at least " + least + ")");
+            return RunResult.Status.INVALID_RUN;
         }
-        if (cell.faults() != FaultGroup.NONE && figures.effectiveFaults() == 0) {
+        if (cell.faults() != FaultGroup.NONE && metrics.effectiveFaults() == 0) {
             reasons.add("no fault took effect");
-            return Outcome.Status.INVALID_RUN;
+            return RunResult.Status.INVALID_RUN;
         }
-        return Outcome.Status.VALID;
+        return RunResult.Status.VALID;
     }
 
     /**
@@ -194,7 +194,7 @@ public final class Runner {
      *
      * @param reasons receives a description of each verdict that is not valid
      */
-    public static Outcome.Status worst(List<Verdict> verdicts, List<String> reasons) {
+    public static RunResult.Status worst(List<Verdict> verdicts, List<String> reasons) {
         boolean broken = false;
         boolean unknown = false;
         for (Verdict verdict : verdicts) {
@@ -205,15 +205,15 @@ public final class Runner {
             }
         }
         if (broken) {
-            return Outcome.Status.VIOLATION;
+            return RunResult.Status.VIOLATION;
         }
-        return unknown ? Outcome.Status.INVALID_RUN : Outcome.Status.VALID;
+        return unknown ? RunResult.Status.INVALID_RUN : RunResult.Status.VALID;
     }
 
-    private ClusterSpec layout(Cell cell) {
+    private ClusterSpec layout(RunSpec cell) {
         Set<Capability> needs = cell.faults().capabilities();
         boolean apart = namespaces && NamespaceNetwork.unavailableReason().isEmpty();
-        Size size = cell.size();
+        BackgroundLoad size = cell.size();
         Map<String, String> all = new HashMap<>(SETTINGS);
         all.put("client.max-connections", Integer.toString(CONNECTIONS + size.clients()));
         if (cell.tls()) {
@@ -233,20 +233,20 @@ public final class Runner {
                         : null);
     }
 
-    private static void keep(Outcome outcome, Path folder) {
+    private static void save(RunResult outcome, Path directory) {
         try {
-            Files.createDirectories(folder);
-            Files.write(folder.resolve("faults.log"), outcome.faults());
+            Files.createDirectories(directory);
+            Files.write(directory.resolve("faults.log"), outcome.faults());
             List<String> lines = new ArrayList<>();
             lines.add("bin/jepsen run " + outcome.cell());
             lines.add(outcome.summary());
-            lines.add(Laps.words(outcome.parts()));
+            lines.add(PhaseTimer.format(outcome.parts()));
             outcome.verdicts().forEach(verdict -> lines.add(verdict.toString()));
-            Files.write(folder.resolve("outcome.txt"), lines);
+            Files.write(directory.resolve("outcome.txt"), lines);
             // Written last, so that its presence marks a complete run.
-            JsonFile.write(folder.resolve(RunRecord.FILE), outcome.toRecord());
+            JsonFile.write(directory.resolve(RunRecord.FILE), outcome.toRecord());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + folder, e);
+            throw new UncheckedIOException("cannot write to " + directory, e);
         }
     }
 }

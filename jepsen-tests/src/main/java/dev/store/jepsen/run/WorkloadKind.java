@@ -51,19 +51,19 @@ public enum WorkloadKind {
     /** Long-running applications that use all features of the Java client. */
     APPLICATION(5, traffic -> new ApplicationWorkload(traffic.nodes(), traffic.recorder(), traffic.random()));
 
-    private final int floor;
+    private final int baseRate;
 
     @SuppressWarnings("ImmutableEnumChecker") // stateless
-    private final Function<Traffic, Workload> make;
+    private final Function<WorkloadContext, Workload> make;
 
-    WorkloadKind(int floor, Function<Traffic, Workload> make) {
-        this.floor = floor;
+    WorkloadKind(int baseRate, Function<WorkloadContext, Workload> make) {
+        this.baseRate = baseRate;
         this.make = make;
     }
 
     /** The base rate in operations per second. A run in which less than half of this rate succeeds is inconclusive. */
-    int floor() {
-        return floor;
+    int baseRate() {
+        return baseRate;
     }
 
     /** Whether this workload's history can be checked under these faults. A restore loses acknowledged writes. */
@@ -71,21 +71,21 @@ public enum WorkloadKind {
         return faults != FaultGroup.RESTORE || this == SET || this == APPLICATION;
     }
 
-    Workload make(Traffic traffic) {
+    Workload make(WorkloadContext traffic) {
         return make.apply(traffic);
     }
 
     /** The name on the command line. */
-    public String word() {
+    public String cliName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** Parses a name. Throws IllegalArgumentException with the list of valid names. */
-    public static WorkloadKind of(String word) {
+    public static WorkloadKind of(String cliName) {
         return Arrays.stream(values())
-                .filter(kind -> kind.word().equals(word))
+                .filter(kind -> kind.cliName().equals(cliName))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("workload: " + word + " (expected: one of "
-                        + Arrays.stream(values()).map(WorkloadKind::word).collect(Collectors.joining(", ")) + ")"));
+                .orElseThrow(() -> new IllegalArgumentException("workload: " + cliName + " (expected: one of "
+                        + Arrays.stream(values()).map(WorkloadKind::cliName).collect(Collectors.joining(", ")) + ")"));
     }
 }

@@ -1,10 +1,10 @@
 package dev.store.jepsen.seed;
 
 import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.RunResult;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;
-import dev.store.jepsen.run.Tampering;
+import dev.store.jepsen.run.SeededDefects;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -113,14 +113,14 @@ public final class SeededBugs {
 
     private Catch hunt(SeededBug bug, String name, long seed, Path folder) {
         Path classes = Patch.compile(bug.edits(), folder);
-        Runner runner = new Runner(out, namespaces, new Tampering(List.of(classes), bug.lyingSyncs()));
+        Runner runner = new Runner(out, namespaces, new SeededDefects(List.of(classes), bug.lyingSyncs()));
         String last = "";
         for (int i = 1; i <= attempts; i++) {
             int time = Math.max(seconds, bug.leastSeconds());
-            Cell cell = new Cell(bug.workload(), bug.faults(), time, NODES, seed + i);
-            Outcome outcome = runner.run(cell, folder.resolve("run-" + i));
+            RunSpec cell = new RunSpec(bug.workload(), bug.faults(), time, NODES, seed + i);
+            RunResult outcome = runner.run(cell, folder.resolve("run-" + i));
             last = String.join("\n", outcome.reasons());
-            if (outcome.status() == Outcome.Status.VIOLATION) {
+            if (outcome.status() == RunResult.Status.VIOLATION) {
                 return new Catch(name, true, i, last);
             }
         }

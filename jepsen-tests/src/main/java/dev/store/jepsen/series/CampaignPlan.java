@@ -2,8 +2,8 @@ package dev.store.jepsen.series;
 
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.report.JsonFile;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Size;
+import dev.store.jepsen.run.BackgroundLoad;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.WorkloadKind;
 import java.nio.file.Path;
 
@@ -28,7 +28,7 @@ public record CampaignPlan(
         int nodes,
         long seed,
         boolean loopback,
-        Size size,
+        BackgroundLoad size,
         boolean tls) {
     /** The file name in the campaign's directory. */
     public static final String FILE = "campaign.json";
@@ -44,7 +44,7 @@ public record CampaignPlan(
     }
 
     /** The parameters of a round, counted from 0. */
-    Cell cell(int round) {
-        return new Cell(workload, faults, seconds, nodes, seed + round, size, tls);
+    RunSpec cell(int round) {
+        return new RunSpec(workload, faults, seconds, nodes, seed + round, size, tls);
     }
 }

@@ -1,13 +1,13 @@
 package dev.store.jepsen.series;
 
-import dev.store.jepsen.run.Cell;
+import dev.store.jepsen.run.RunSpec;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 
 /** Executes the runs of a test matrix, as many as fit into the available time. */
 public final class Matrix {
-    private final List<List<Cell>> groups;
+    private final List<List<RunSpec>> groups;
     private final PrintStream out;
 
     /**
@@ -16,7 +16,7 @@ public final class Matrix {
      * @param groups groups of cells that share a cluster
      * @param out receives progress messages
      */
-    public Matrix(List<List<Cell>> groups, PrintStream out) {
+    public Matrix(List<List<RunSpec>> groups, PrintStream out) {
         this.groups = List.copyOf(groups);
         this.out = out;
     }
@@ -31,8 +31,8 @@ public final class Matrix {
         long start = System.nanoTime();
         int left = 0;
         for (int i = 0; i < groups.size(); i++) {
-            List<Cell> group = groups.get(i);
-            List<Cell> missing =
+            List<RunSpec> group = groups.get(i);
+            List<RunSpec> missing =
                     group.stream().filter(cell -> !series.has(cell)).toList();
             if (missing.isEmpty()) {
                 series.take(group);

@@ -1,7 +1,7 @@
 package dev.store.jepsen.series;
 
 import dev.store.jepsen.report.JsonFile;
-import dev.store.jepsen.run.Cell;
+import dev.store.jepsen.run.RunSpec;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ public record MatrixPlan(
         int nodes,
         long seed,
         boolean loopback,
-        List<Cell> cells,
+        List<RunSpec> cells,
         boolean together) {
     /** The file name in the matrix's directory. */
     public static final String FILE = "matrix.json";
@@ -36,7 +36,7 @@ public record MatrixPlan(
     }
 
     /** The cells, in groups that share a cluster. */
-    public List<List<Cell>> groups() {
+    public List<List<RunSpec>> groups() {
         if (!together) {
             return cells.stream().map(List::of).toList();
         }

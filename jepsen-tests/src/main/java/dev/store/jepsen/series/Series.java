@@ -5,8 +5,8 @@ import dev.store.jepsen.report.JsonFile;
 import dev.store.jepsen.report.RunRecord;
 import dev.store.jepsen.report.Summary;
 import dev.store.jepsen.report.SummaryFiles;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.RunResult;
+import dev.store.jepsen.run.RunSpec;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -36,7 +36,7 @@ public final class Series {
 
     /** Executes runs on one cluster, and saves each in its own directory. */
     public interface Runs {
-        List<RunRecord> run(List<Cell> cells, Function<Cell, Path> places);
+        List<RunRecord> run(List<RunSpec> cells, Function<RunSpec, Path> places);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class Series {
     }
 
     /** Whether the directory has a reusable result for this cell. */
-    public boolean has(Cell cell) {
+    public boolean has(RunSpec cell) {
         return found(cell).filter(this::stays).isPresent();
     }
 
@@ -62,18 +62,18 @@ public final class Series {
      * Reuses the saved result of a cell, or executes it. A violation is never overwritten by a rerun, unless the user
      * asks to repeat the runs of an earlier build. The directory of a result that is not reused is renamed.
      */
-    public RunRecord take(Cell cell) {
+    public RunRecord take(RunSpec cell) {
         take(List.of(cell));
         return sections.get(sections.size() - 1).run();
     }
 
     /**
-     * Like {@link #take(Cell)}, for cells that can share a cluster. A cell that was inconclusive gets its own cluster.
+     * Like {@link #take(RunSpec)}, for cells that can share a cluster. A cell that was inconclusive gets its own cluster.
      */
-    public void take(List<Cell> cells) {
-        List<Cell> together = new ArrayList<>();
-        List<Cell> alone = new ArrayList<>();
-        for (Cell cell : cells) {
+    public void take(List<RunSpec> cells) {
+        List<RunSpec> together = new ArrayList<>();
+        List<RunSpec> alone = new ArrayList<>();
+        for (RunSpec cell : cells) {
             Path place = place(cell);
             Optional<RunRecord> found = found(cell);
             if (found.isPresent() && stays(found.get())) {
@@ -94,7 +94,7 @@ public final class Series {
         alone.forEach(cell -> run(List.of(cell)));
     }
 
-    private void run(List<Cell> cells) {
+    private void run(List<RunSpec> cells) {
         List<RunRecord> done = runs.run(cells, this::place);
         for (int i = 0; i < cells.size(); i++) {
             Path place = place(cells.get(i));
@@ -105,7 +105,7 @@ public final class Series {
         out.println(write());
     }
 
-    private Path place(Cell cell) {
+    private Path place(RunSpec cell) {
         return folder.resolve(cell.name());
     }
 
@@ -115,8 +115,8 @@ public final class Series {
         out.println();
         out.println(summary().totals());
         out.println(page);
-        return Outcome.Status.of(sections.stream()
-                        .map(section -> Outcome.Status.valueOf(section.run().status()))
+        return RunResult.Status.of(sections.stream()
+                        .map(section -> RunResult.Status.valueOf(section.run().status()))
                         .toList())
                 .exitCode();
     }
@@ -135,7 +135,7 @@ public final class Series {
     }
 
     /** The saved result of a cell. Empty if there is none, or if the run was interrupted. */
-    private Optional<RunRecord> found(Cell cell) {
+    private Optional<RunRecord> found(RunSpec cell) {
         Path file = folder.resolve(cell.name()).resolve(RunRecord.FILE);
         if (!Files.exists(file)) {
             return Optional.empty();

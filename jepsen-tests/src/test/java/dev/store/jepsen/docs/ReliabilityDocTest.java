@@ -15,7 +15,7 @@ class ReliabilityDocTest {
     void theDocumentNamesEveryWorkload() {
         assertThat(MarkdownTable.rows(DOCUMENT, "workload").keySet())
                 .containsExactlyElementsOf(Arrays.stream(WorkloadKind.values())
-                        .map(WorkloadKind::word)
+                        .map(WorkloadKind::cliName)
                         .toList());
     }
 

@@ -9,7 +9,7 @@ import dev.store.jepsen.cluster.MemberHashes;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.Nemesis;
-import dev.store.jepsen.run.Judge;
+import dev.store.jepsen.run.HistoryChecks;
 import dev.store.jepsen.run.WorkloadKind;
 import dev.store.jepsen.workload.ApplicationWorkload;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class OperationsIT {
         Random random = new Random(seed);
         HistoryRecorder recorder = new HistoryRecorder();
         HistoryRecorder.Worker worker = recorder.worker();
-        worker.invoke("run", "", Map.of("key", WorkloadKind.APPLICATION.word()));
+        worker.invoke("run", "", Map.of("key", WorkloadKind.APPLICATION.cliName()));
         worker.ok("", Map.of());
         Path failures = Path.of("target", "failures", "operations-" + seed);
         try (Cluster cluster = Cluster.start(3, SharedCluster.SMALL_LOG)) {
@@ -52,7 +52,7 @@ class OperationsIT {
                 programs.disconnect();
                 worker.invoke("compare-members", null, Map.of());
                 worker.ok(MemberHashes.requireEqual(cluster, Await.TIMEOUT), Map.of());
-                assertThat(Judge.verdicts(recorder.history()))
+                assertThat(HistoryChecks.verdicts(recorder.history()))
                         .as(String.join("\n", nemesis.log()))
                         .allMatch(Verdict::valid);
             } catch (RuntimeException | Error e) {

@@ -15,11 +15,11 @@ import dev.store.jepsen.history.OpType;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.nemesis.Nemesis;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Judge;
-import dev.store.jepsen.run.Outcome;
+import dev.store.jepsen.run.HistoryChecks;
+import dev.store.jepsen.run.RunResult;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;
-import dev.store.jepsen.run.Tampering;
+import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.run.WorkloadKind;
 import dev.store.jepsen.workload.RegisterTraffic;
 import dev.store.jepsen.workload.WatchProcess;
@@ -82,11 +82,11 @@ class RandomFaultsIT {
         assertThat(faults.unavailableReason()).as("capabilities that this machine lacks").isEmpty();
         Path directory = Path.of("target", "jepsen", "run-" + seed);
 
-        Outcome outcome = new Runner(System.out, true, Tampering.NONE)
-                .run(new Cell(WorkloadKind.APPEND, faults, 4, 3, seed), directory);
+        RunResult outcome = new Runner(System.out, true, SeededDefects.NONE)
+                .run(new RunSpec(WorkloadKind.APPEND, faults, 4, 3, seed), directory);
 
-        assertThat(outcome.status()).as(outcome.summary()).isEqualTo(Outcome.Status.VALID);
-        assertThat(Judge.verdicts(History.read(directory.resolve("history.edn")))).isEqualTo(outcome.verdicts());
+        assertThat(outcome.status()).as(outcome.summary()).isEqualTo(RunResult.Status.VALID);
+        assertThat(HistoryChecks.verdicts(History.read(directory.resolve("history.edn")))).isEqualTo(outcome.verdicts());
     }
 
     private static List<WatchProcess> watchers(Cluster cluster, String prefix, long start, Random random) {

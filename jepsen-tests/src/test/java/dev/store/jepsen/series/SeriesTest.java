@@ -9,8 +9,8 @@ import dev.store.jepsen.report.JsonFile;
 import dev.store.jepsen.report.RunRecord;
 import dev.store.jepsen.report.RunStatistics;
 import dev.store.jepsen.report.SummaryTest;
-import dev.store.jepsen.run.Cell;
-import dev.store.jepsen.run.Size;
+import dev.store.jepsen.run.BackgroundLoad;
+import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.WorkloadKind;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how a matrix or campaign is saved and resumed. */
 class SeriesTest {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    private final List<Cell> done = new ArrayList<>();
+    private final List<RunSpec> done = new ArrayList<>();
     private String build = "b1";
     private boolean renew;
     private int clusters;
-    private final Cell cell = new Cell(WorkloadKind.SET, FaultGroup.KILL, 15, 3, 7);
+    private final RunSpec cell = new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 15, 3, 7);
 
     @TempDir
     Path folder;
@@ -96,7 +96,7 @@ class SeriesTest {
 
     @Test
     void aMatrixThatHasNoTimeLeftGoesOnAnotherTime() {
-        Cell second = new Cell(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
+        RunSpec second = new RunSpec(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
         series(RunRecord.VALID).take(second);
         Matrix matrix = new Matrix(
                 List.of(List.of(cell), List.of(second)), new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -111,9 +111,9 @@ class SeriesTest {
 
     @Test
     void workloadsOfOneFaultCanShareAClusterAndWhatShowedNothingGetsOneForItself() {
-        Cell second = new Cell(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
-        Cell other = new Cell(WorkloadKind.BANK, FaultGroup.PAUSE, 15, 3, 7);
-        List<List<Cell>> groups =
+        RunSpec second = new RunSpec(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
+        RunSpec other = new RunSpec(WorkloadKind.BANK, FaultGroup.PAUSE, 15, 3, 7);
+        List<List<RunSpec>> groups =
                 new MatrixPlan("full", ".*", 15, 3, 7, true, List.of(cell, other, second), true).groups();
         assertThat(groups).containsExactly(List.of(cell, second), List.of(other));
         Matrix matrix = new Matrix(groups, new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -144,7 +144,7 @@ class SeriesTest {
     void aRunOfAnotherLengthIsNotTakenForIt() {
         series(RunRecord.VALID).take(cell);
 
-        assertThatThrownBy(() -> series(RunRecord.VALID).take(new Cell(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
+        assertThatThrownBy(() -> series(RunRecord.VALID).take(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--time 15")
                 .hasMessageContaining("--time 20");
@@ -153,11 +153,11 @@ class SeriesTest {
     @Test
     void aCampaignEndsWhenEnoughHasBittenAndGoesOnWhereItWasStopped() {
         CampaignPlan plan =
-                new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, Size.NONE, false);
+                new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
         Campaign stopped = new Campaign(plan);
         assertThat(stopped.run(series(RunRecord.VALID))).isTrue();
         // Two faults take effect in each round, so three rounds are needed.
-        assertThat(done).extracting(Cell::seed).containsExactly(7L, 8L, 9L);
+        assertThat(done).extracting(RunSpec::seed).containsExactly(7L, 8L, 9L);
         assertThat(stopped.bites()).isEqualTo(6);
 
         assertThat(new Campaign(plan).run(series(RunRecord.INVALID))).isTrue();
@@ -167,7 +167,7 @@ class SeriesTest {
     @Test
     void aCampaignInWhichNothingBitesEnds() {
         CampaignPlan plan =
-                new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, Size.NONE, false);
+                new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
         Campaign campaign = new Campaign(plan);
 
         assertThat(campaign.run(series(RunRecord.INVALID))).isFalse();
@@ -179,7 +179,7 @@ class SeriesTest {
     void plansAreReadAsTheyWereWritten() {
         MatrixPlan matrix = new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false);
         CampaignPlan campaign =
-                new CampaignPlan(WorkloadKind.SET, FaultGroup.POWER_ALL, 30, 60, 5, 7, false, new Size(9, 99, 3), true);
+                new CampaignPlan(WorkloadKind.SET, FaultGroup.POWER_ALL, 30, 60, 5, 7, false, new BackgroundLoad(9, 99, 3), true);
         matrix.keep(folder);
         campaign.keep(folder);
 
@@ -231,7 +231,7 @@ class SeriesTest {
                 new PrintStream(printed, true, StandardCharsets.UTF_8));
     }
 
-    private RunRecord run(Cell cell, String status) {
+    private RunRecord run(RunSpec cell, String status) {
         RunStatistics counted = SummaryTest.metrics(100, 2, "kill-leader");
         RunStatistics figures = new RunStatistics(
                 counted.ok(),
@@ -241,7 +241,7 @@ class SeriesTest {
                 counted.strikes(),
                 List.of(new Failover("kill-leader", 1.25), new Failover("kill-leader", null)));
         return new RunRecord(
-                cell.workload().word(),
+                cell.workload().cliName(),
                 cell.faults().cliName(),
                 cell.toString(),
                 build,

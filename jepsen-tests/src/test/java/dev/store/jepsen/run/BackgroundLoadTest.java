@@ -7,26 +7,26 @@ import dev.store.jepsen.nemesis.FaultGroup;
 import org.junit.jupiter.api.Test;
 
 /** Tests the options that set the initial state and the number of extra clients. */
-class SizeTest {
+class BackgroundLoadTest {
     @Test
     void runNamesTheSizeThatRepeatsIt() {
-        Cell cell = new Cell(WorkloadKind.APPLICATION, FaultGroup.MOVE, 60, 3, 7, new Size(1_000, 1_000_000, 50), true);
+        RunSpec cell = new RunSpec(WorkloadKind.APPLICATION, FaultGroup.MOVE, 60, 3, 7, new BackgroundLoad(1_000, 1_000_000, 50), true);
 
         assertThat(cell).asString().endsWith("--seed 7 --keys 1000 --state-bytes 1000000 --clients 50 --tls");
     }
 
     @Test
     void runOfAFreshClusterNamesNone() {
-        assertThat(new Cell(WorkloadKind.SET, FaultGroup.KILL, 60, 3, 7))
+        assertThat(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 60, 3, 7))
                 .asString()
                 .endsWith("--seed 7");
     }
 
     @Test
     void valuesThatNoEntryCanHaveAreRefused() {
-        assertThatThrownBy(() -> new Size(10, 11L * 1024 * 1024, 0))
+        assertThatThrownBy(() -> new BackgroundLoad(10, 11L * 1024 * 1024, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--state-bytes: 11534336 (expected: at most 1 MiB for each of 10 keys)");
-        assertThatThrownBy(() -> new Size(-1, 0, 0)).hasMessageContaining("-1, 0, 0 (expected: >= 0)");
+        assertThatThrownBy(() -> new BackgroundLoad(-1, 0, 0)).hasMessageContaining("-1, 0, 0 (expected: >= 0)");
     }
 }

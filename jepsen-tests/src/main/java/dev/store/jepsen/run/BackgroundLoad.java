@@ -7,18 +7,18 @@ package dev.store.jepsen.run;
  * @param stateBytes the total size of their values
  * @param clients the number of additional clients, each with its own connection and watch
  */
-public record Size(long keys, long stateBytes, int clients) {
+public record BackgroundLoad(long keys, long stateBytes, int clients) {
     /** An empty cluster with only the workload's clients. */
-    public static final Size NONE = new Size(0, 0, 0);
+    public static final BackgroundLoad NONE = new BackgroundLoad(0, 0, 0);
 
-    private static final long MOST_VALUE_BYTES = 1024 * 1024;
+    private static final long MAX_VALUE_BYTES = 1024 * 1024;
 
-    public Size {
+    public BackgroundLoad {
         if (keys < 0 || stateBytes < 0 || clients < 0) {
             throw new IllegalArgumentException("--keys, --state-bytes, --clients: " + keys + ", " + stateBytes + ", "
                     + clients + " (expected: >= 0)");
         }
-        if (stateBytes > keys * MOST_VALUE_BYTES) {
+        if (stateBytes > keys * MAX_VALUE_BYTES) {
             throw new IllegalArgumentException(
                     "--state-bytes: " + stateBytes + " (expected: at most 1 MiB for each of " + keys + " keys)");
         }

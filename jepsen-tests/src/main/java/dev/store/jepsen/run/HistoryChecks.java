@@ -26,14 +26,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Selects and runs the checkers for a history's workload. */
-public final class Judge {
+public final class HistoryChecks {
     private static final Duration SEARCH = Duration.ofMinutes(2);
     /** How late a lease may expire. Its TTL restarts after a leader change, and no lease expires without a quorum. */
     private static final Duration LATENESS = Duration.ofMinutes(2);
 
     private static final int PERMITS = 3;
 
-    private Judge() {}
+    private HistoryChecks() {}
 
     /** The workload that a history names. Throws IllegalArgumentException if it names none. */
     public static WorkloadKind workload(History history) {

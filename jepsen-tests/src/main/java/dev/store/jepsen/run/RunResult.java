@@ -16,21 +16,21 @@ import java.util.Map;
  * @param reasons why the run is not valid
  * @param verdicts the verdicts of all checkers
  * @param faults the fault log
- * @param figures rates and latencies
+ * @param metrics rates and latencies
  * @param seconds the total duration
  * @param parts the duration of each phase, in milliseconds
  */
-public record Outcome(
-        Cell cell,
+public record RunResult(
+        RunSpec cell,
         String build,
         Status status,
         List<String> reasons,
         List<Verdict> verdicts,
         List<String> faults,
-        RunStatistics figures,
+        RunStatistics metrics,
         long seconds,
         Map<String, Long> parts) {
-    public Outcome {
+    public RunResult {
         reasons = List.copyOf(reasons);
         verdicts = List.copyOf(verdicts);
         faults = List.copyOf(faults);
@@ -68,7 +68,7 @@ public record Outcome(
     /** The form that is saved next to the history. */
     public RunRecord toRecord() {
         return new RunRecord(
-                cell.workload().word(),
+                cell.workload().cliName(),
                 cell.faults().cliName(),
                 cell.toString(),
                 build,
@@ -81,20 +81,20 @@ public record Outcome(
                 parts,
                 reasons,
                 faults,
-                figures);
+                metrics);
     }
 
     /** A one-line summary, followed by the reasons if the run is not valid. */
     public String summary() {
         return String.format(
                 "%-9s x %-11s %-11s %6d operations, %5d unknown, %2d faults, longest outage %d s, %d s total%s",
-                cell.workload().word(),
+                cell.workload().cliName(),
                 cell.faults().cliName(),
                 status,
-                figures.ok(),
-                figures.unknown(),
-                figures.effectiveFaults(),
-                figures.longestOutage(),
+                metrics.ok(),
+                metrics.unknown(),
+                metrics.effectiveFaults(),
+                metrics.longestOutage(),
                 seconds,
                 reasons.isEmpty() ? "" : "\n  " + String.join("\n  ", reasons));
     }

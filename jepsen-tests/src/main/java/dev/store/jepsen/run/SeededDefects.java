@@ -9,11 +9,11 @@ import java.util.List;
  * @param classes class directories that precede the distribution on the class path
  * @param lyingSyncs whether syncs report success without doing anything, once the cluster has started
  */
-public record Tampering(List<Path> classes, boolean lyingSyncs) {
+public record SeededDefects(List<Path> classes, boolean lyingSyncs) {
     /** The unmodified product. */
-    public static final Tampering NONE = new Tampering(List.of(), false);
+    public static final SeededDefects NONE = new SeededDefects(List.of(), false);
 
-    public Tampering {
+    public SeededDefects {
         classes = List.copyOf(classes);
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Measures the duration of each phase of a run, to show the overhead around the workload. Not thread-safe. */
-final class Laps {
+final class PhaseTimer {
     private final Map<String, Long> millis = new LinkedHashMap<>();
     private final long start = System.nanoTime();
     private long last = start;
@@ -29,7 +29,7 @@ final class Laps {
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
     }
 
-    static String words(Map<String, Long> millis) {
+    static String format(Map<String, Long> millis) {
         return millis.entrySet().stream()
                 .map(part -> String.format(Locale.ROOT, "%s %.1f s", part.getKey(), part.getValue() / 1e3))
                 .collect(Collectors.joining(", "));

@@ -13,26 +13,26 @@ import dev.store.jepsen.nemesis.FaultGroup;
  * @param size the initial data and additional clients
  * @param tls whether nodes and clients use TLS
  */
-public record Cell(
-        WorkloadKind workload, FaultGroup faults, int seconds, int nodes, long seed, Size size, boolean tls) {
-    public Cell {
+public record RunSpec(
+        WorkloadKind workload, FaultGroup faults, int seconds, int nodes, long seed, BackgroundLoad size, boolean tls) {
+    public RunSpec {
         // Plans that older versions saved have no size.
-        size = size == null ? Size.NONE : size;
+        size = size == null ? BackgroundLoad.NONE : size;
     }
 
     /** A run on an empty cluster without TLS. */
-    public Cell(WorkloadKind workload, FaultGroup faults, int seconds, int nodes, long seed) {
-        this(workload, faults, seconds, nodes, seed, Size.NONE, false);
+    public RunSpec(WorkloadKind workload, FaultGroup faults, int seconds, int nodes, long seed) {
+        this(workload, faults, seconds, nodes, seed, BackgroundLoad.NONE, false);
     }
 
     /** The name of the run's directory. */
     public String name() {
-        return workload.word() + "-" + faults.cliName() + "-" + seed;
+        return workload.cliName() + "-" + faults.cliName() + "-" + seed;
     }
 
     @Override
     public String toString() {
-        return "--workload " + workload.word() + " --fault " + faults.cliName() + " --time " + seconds + " --nodes "
+        return "--workload " + workload.cliName() + " --fault " + faults.cliName() + " --time " + seconds + " --nodes "
                 + nodes + " --seed " + seed + (size.isNone() ? "" : " " + size) + (tls ? " --tls" : "");
     }
 }

@@ -14,4 +14,4 @@ import java.util.function.Supplier;
  * @param random the source of random choices
  * @param revision the newest revision that the run has observed
  */
-record Traffic(List<Node> nodes, HistoryRecorder recorder, Random random, Supplier<Long> revision) {}
+record WorkloadContext(List<Node> nodes, HistoryRecorder recorder, Random random, Supplier<Long> revision) {}

@@ -17,26 +17,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the checkers of each workload are applied to a history, including a saved one. */
-class JudgeTest {
+class HistoryChecksTest {
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final HistoryRecorder.Worker worker = recorder.worker();
 
     @Test
-    void aHistoryThatWasKeptIsJudgedAsItWasBefore(@TempDir Path folder) {
+    void aSavedHistoryGetsTheSameVerdicts(@TempDir Path directory) {
         begin(WorkloadKind.REGISTER);
         worker.invoke("write", "1", Map.of("key", "register/k"));
         worker.ok(null, Map.of("revision", 2L));
         end(List.of(new Change(2, "register/k", "1")), List.of(new WatchMessage.Created(1), new WatchMessage.Progress(2)));
-        recorder.history().writeTo(folder);
+        recorder.history().writeTo(directory);
 
-        History kept = History.read(folder.resolve("history.edn"));
+        History kept = History.read(directory.resolve("history.edn"));
 
-        assertThat(Judge.verdicts(kept)).isEqualTo(Judge.verdicts(recorder.history()));
-        assertThat(Judge.verdicts(kept))
+        assertThat(HistoryChecks.verdicts(kept)).isEqualTo(HistoryChecks.verdicts(recorder.history()));
+        assertThat(HistoryChecks.verdicts(kept))
                 .filteredOn(verdict -> !verdict.valid())
                 .extracting(Verdict::checker)
                 .containsExactly("watch w");
-        assertThat(Runner.worst(Judge.verdicts(kept), new ArrayList<>())).isEqualTo(Outcome.Status.VIOLATION);
+        assertThat(Runner.worst(HistoryChecks.verdicts(kept), new ArrayList<>())).isEqualTo(RunResult.Status.VIOLATION);
     }
 
     @Test
@@ -45,54 +45,54 @@ class JudgeTest {
         worker.invoke("compare-members", null, Map.of());
         worker.fail("members differ", Map.of());
 
-        assertThat(Runner.worst(Judge.verdicts(withTimeline()), new ArrayList<>()))
-                .isEqualTo(Outcome.Status.VIOLATION);
+        assertThat(Runner.worst(HistoryChecks.verdicts(withTimeline()), new ArrayList<>()))
+                .isEqualTo(RunResult.Status.VIOLATION);
     }
 
     @Test
     void membersThatWereNotComparedAreNoPass() {
         begin(WorkloadKind.SET);
 
-        assertThat(Runner.worst(Judge.verdicts(withTimeline()), new ArrayList<>()))
-                .isEqualTo(Outcome.Status.INVALID_RUN);
+        assertThat(Runner.worst(HistoryChecks.verdicts(withTimeline()), new ArrayList<>()))
+                .isEqualTo(RunResult.Status.INVALID_RUN);
     }
 
     @Test
-    void whatWasWatchedBeforeARestoreNeedsNoTimeline() {
+    void aHistoryWithARestoreNeedsNoTimeline() {
         begin(WorkloadKind.SET);
         worker.invoke("compare-members", null, Map.of());
         worker.ok(2L, Map.of());
-        assertThatThrownBy(() -> Judge.verdicts(recorder.history())).hasMessageContaining("no timeline");
+        assertThatThrownBy(() -> HistoryChecks.verdicts(recorder.history())).hasMessageContaining("no timeline");
 
         worker.invoke("nemesis-restore-snapshot", null, Map.of());
         worker.ok(null, Map.of("saving", 1L, "restored", 2L));
 
-        assertThat(Judge.verdicts(recorder.history())).hasSize(3).allMatch(Verdict::valid);
+        assertThat(HistoryChecks.verdicts(recorder.history())).hasSize(3).allMatch(Verdict::valid);
     }
 
     @Test
     void aHistoryOfNoRunIsRefused() {
-        assertThatThrownBy(() -> Judge.verdicts(recorder.history())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> HistoryChecks.verdicts(recorder.history())).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void everyWorkloadHasAJudge() {
+    void everyWorkloadHasACheck() {
         for (WorkloadKind kind : WorkloadKind.values()) {
             HistoryRecorder fresh = new HistoryRecorder();
             HistoryRecorder.Worker one = fresh.worker();
-            one.invoke("run", "", Map.of("key", kind.word()));
+            one.invoke("run", "", Map.of("key", kind.cliName()));
             one.ok("", Map.of());
             one.invoke("timeline", null, Map.of());
             one.ok(List.of(), Map.of());
             one.invoke("compare-members", null, Map.of());
             one.ok(2L, Map.of());
 
-            assertThat(Judge.verdicts(fresh.history())).as(kind.word()).allMatch(Verdict::valid);
+            assertThat(HistoryChecks.verdicts(fresh.history())).as(kind.cliName()).allMatch(Verdict::valid);
         }
     }
 
     private void begin(WorkloadKind kind) {
-        worker.invoke("run", "", Map.of("key", kind.word()));
+        worker.invoke("run", "", Map.of("key", kind.cliName()));
         worker.ok("", Map.of());
     }
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 /** Prints operation counts and the current fault every five seconds. */
-final class Progress implements AutoCloseable {
+final class ProgressPrinter implements AutoCloseable {
     private static final int EVERY_SECONDS = 5;
 
     private final ToLongFunction<OpType> count;
@@ -16,7 +16,7 @@ final class Progress implements AutoCloseable {
     private volatile String fault = "";
     private volatile boolean stopped;
 
-    Progress(ToLongFunction<OpType> count, PrintStream out) {
+    ProgressPrinter(ToLongFunction<OpType> count, PrintStream out) {
         this.count = count;
         this.out = out;
         thread.setDaemon(true);

@@ -17,23 +17,23 @@ import java.util.Random;
  * <p>One watcher is pinned to each node. Others, the "wanderers", reconnect to random nodes. The events of one further
  * such watcher are the run's timeline, the reference list of all changes.
  */
-final class Watchers implements AutoCloseable {
+final class BackgroundWatchers implements AutoCloseable {
     private static final int WANDERERS = 2;
 
     /** The timeline's watcher comes first. Empty if the run has no watchers. */
     private final List<WatchProcess> all;
 
-    private Watchers(List<WatchProcess> all) {
+    private BackgroundWatchers(List<WatchProcess> all) {
         this.all = List.copyOf(all);
     }
 
     /** No watchers. */
-    static Watchers none() {
-        return new Watchers(List.of());
+    static BackgroundWatchers none() {
+        return new BackgroundWatchers(List.of());
     }
 
     /** Starts watchers of a key prefix, from the next revision on. */
-    static Watchers of(Cluster cluster, String prefix, Random random) {
+    static BackgroundWatchers of(Cluster cluster, String prefix, Random random) {
         List<Node> nodes = cluster.nodes();
         long first = cluster.leader().client().status().getHeader().getRevision() + 1;
         List<WatchProcess> all = new ArrayList<>();
@@ -44,7 +44,7 @@ final class Watchers implements AutoCloseable {
         for (int i = 0; i < WANDERERS; i++) {
             all.add(wanderer("wanderer " + i, nodes, prefix, first, random));
         }
-        return new Watchers(all);
+        return new BackgroundWatchers(all);
     }
 
     /** The revision up to which the timeline has been recorded, or 0 if there are no watchers. */

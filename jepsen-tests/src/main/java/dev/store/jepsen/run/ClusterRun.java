@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** Runs the workloads and the nemesis on a started cluster, up to and including the final reads. Not thread-safe. */
-final class Round implements AutoCloseable {
+final class ClusterRun implements AutoCloseable {
     /** The time before the first fault, so that there is data to lose. */
     private static final Duration BEFORE = Duration.ofSeconds(1);
     /**
@@ -28,17 +28,17 @@ final class Round implements AutoCloseable {
      */
     private static final Duration AFTER = Duration.ofSeconds(2);
 
-    private static final Duration HEAL = Duration.ofSeconds(90);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
-    private final Cell cell;
+    private final RunSpec cell;
     private final Cluster cluster;
     private final HistoryRecorder recorder;
     private final Random random;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<WorkloadRun> lanes = new ArrayList<>();
     private final Population population;
     private final Nemesis nemesis;
     private final Compactor compactor;
-    private final Progress progress;
+    private final ProgressPrinter progress;
 
     /**
      * Creates a round.
@@ -47,20 +47,20 @@ final class Round implements AutoCloseable {
      * @param recorder records events that belong in every cell's history, such as faults
      * @param histories the recorder of each cell
      */
-    Round(List<Cell> cells, Cluster cluster, HistoryRecorder recorder, List<HistoryRecorder> histories, PrintStream out) {
+    ClusterRun(List<RunSpec> cells, Cluster cluster, HistoryRecorder recorder, List<HistoryRecorder> histories, PrintStream out) {
         this.cell = cells.get(0);
         this.cluster = cluster;
         this.recorder = recorder;
         this.random = new Random(cell.seed());
         List<Node> nodes = cluster.nodes();
         for (int i = 0; i < cells.size(); i++) {
-            lanes.add(new Lane(cells.get(i), cluster, histories.get(i), random));
+            lanes.add(new WorkloadRun(cells.get(i), cluster, histories.get(i), random));
         }
         this.population = new Population(nodes, cell.size().clients());
         this.nemesis = new Nemesis(cluster, recorder, new Random(random.nextLong()));
         // Never compact beyond the revision up to which all timelines have been recorded.
         this.compactor = new Compactor(nodes, recorder, new Random(random.nextLong()), this::seen);
-        this.progress = new Progress(
+        this.progress = new ProgressPrinter(
                 type -> lanes.stream().mapToLong(lane -> lane.count(type)).sum(), out);
     }
 
@@ -69,26 +69,26 @@ final class Round implements AutoCloseable {
         return nemesis.log();
     }
 
-    void play(Laps laps) {
-        lanes.forEach(Lane::prepare);
-        lanes.forEach(Lane::start);
+    void execute(PhaseTimer laps) {
+        lanes.forEach(WorkloadRun::prepare);
+        lanes.forEach(WorkloadRun::start);
         population.start(random);
         compactor.start();
         progress.start();
         Await.sleep(BEFORE);
-        hurt();
+        injectFaults();
         Await.sleep(AFTER);
         laps.end("traffic");
         compactor.close();
-        lanes.forEach(Lane::endTraffic);
+        lanes.forEach(WorkloadRun::stopClients);
         nemesis.restartExitedNodes();
         laps.end("mend");
-        lanes.forEach(lane -> lane.finish(this::revision, HEAL));
-        population.finish(HEAL);
+        lanes.forEach(lane -> lane.finish(this::revision, RECOVERY_TIMEOUT));
+        population.finish(RECOVERY_TIMEOUT);
         HistoryRecorder.Worker worker = recorder.worker();
         worker.invoke("compare-members", null, Map.of());
         try {
-            worker.ok(MemberHashes.requireEqual(cluster, HEAL), Map.of());
+            worker.ok(MemberHashes.requireEqual(cluster, RECOVERY_TIMEOUT), Map.of());
         } catch (HarnessException e) {
             worker.fail(String.valueOf(e.getMessage()), Map.of());
         }
@@ -96,24 +96,24 @@ final class Round implements AutoCloseable {
     }
 
     private long seen() {
-        return lanes.stream().mapToLong(Lane::seen).min().orElse(0);
+        return lanes.stream().mapToLong(WorkloadRun::seen).min().orElse(0);
     }
 
     private long revision() {
-        return cluster.awaitLeader(HEAL).client().status().getHeader().getRevision();
+        return cluster.awaitLeader(RECOVERY_TIMEOUT).client().status().getHeader().getRevision();
     }
 
     /**
      * Injects the group's faults in an order shuffled by the seed, each once before any is repeated. If several
      * workloads share the cluster, the run continues past its duration until every fault has been injected.
      */
-    private void hurt() {
+    private void injectFaults() {
         long end = System.nanoTime() + Duration.ofSeconds(cell.seconds()).toNanos();
         List<Fault> turn = new ArrayList<>();
         int owed = lanes.size() > 1 && cell.faults() != FaultGroup.ALL
                 ? cell.faults().faults().size()
                 : 0;
-        for (int struck = 0; struck < owed || System.nanoTime() < end; struck++) {
+        for (int injected = 0; injected < owed || System.nanoTime() < end; injected++) {
             if (cell.faults().faults().isEmpty()) {
                 Await.sleep(Duration.ofNanos(end - System.nanoTime()));
                 return;
@@ -136,7 +136,7 @@ final class Round implements AutoCloseable {
     public void close() {
         progress.close();
         compactor.close();
-        for (Lane lane : lanes) {
+        for (WorkloadRun lane : lanes) {
             try {
                 lane.close();
             } catch (HarnessException e) {

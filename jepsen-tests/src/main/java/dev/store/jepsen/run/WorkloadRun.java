@@ -12,20 +12,20 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 
 /** One workload within a run, with its own watchers and history. */
-final class Lane implements AutoCloseable {
+final class WorkloadRun implements AutoCloseable {
     private final HistoryRecorder recorder;
-    private final Watchers watchers;
+    private final BackgroundWatchers watchers;
     private final Workload workload;
 
-    Lane(Cell cell, Cluster cluster, HistoryRecorder recorder, Random random) {
+    WorkloadRun(RunSpec cell, Cluster cluster, HistoryRecorder recorder, Random random) {
         List<Node> nodes = cluster.nodes();
         this.recorder = recorder;
         // No watchers under a restore: events from before it do not describe the state after it.
         this.watchers = cell.faults() == FaultGroup.RESTORE
-                ? Watchers.none()
-                : Watchers.of(cluster, cell.workload().word() + "/", random);
+                ? BackgroundWatchers.none()
+                : BackgroundWatchers.of(cluster, cell.workload().cliName() + "/", random);
         this.workload =
-                cell.workload().make(new Traffic(nodes, recorder, new Random(random.nextLong()), watchers::seen));
+                cell.workload().make(new WorkloadContext(nodes, recorder, new Random(random.nextLong()), watchers::seen));
     }
 
     void prepare() {
@@ -46,7 +46,7 @@ final class Lane implements AutoCloseable {
     }
 
     /** Stops the workload's clients. The watchers keep running. */
-    void endTraffic() {
+    void stopClients() {
         workload.close();
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that an aborted run closes all clients and proxies of its workloads. */
 @Timeout(600)
-class LaneIT {
+class WorkloadRunIT {
     /** Returns the accept threads, one for each listening proxy. */
     private static Set<Thread> proxies() {
         return Thread.getAllStackTraces().keySet().stream()
@@ -26,19 +26,19 @@ class LaneIT {
     }
 
     @Test
-    void aRunThatEndsBeforeItsLastReadsLeavesNothingThatDials() {
+    void aRunAbortedBeforeItsFinalReadsLeavesNoClientConnecting() {
         try (Cluster cluster = Cluster.start(1, Map.of())) {
             Set<Thread> before = proxies();
             Set<Thread> seen = new HashSet<>();
             for (WorkloadKind kind : WorkloadKind.values()) {
-                Lane lane = new Lane(new Cell(kind, FaultGroup.NONE, 1, 1, 1), cluster, new HistoryRecorder(), new Random(1));
+                WorkloadRun lane = new WorkloadRun(new RunSpec(kind, FaultGroup.NONE, 1, 1, 1), cluster, new HistoryRecorder(), new Random(1));
                 seen.addAll(proxies());
 
                 lane.close();
 
                 Await.until(
                         Duration.ofMinutes(1),
-                        "the closing of the proxies of " + kind.word(),
+                        "the closing of the proxies of " + kind.cliName(),
                         () -> before.containsAll(proxies()));
             }
             assertThat(seen).hasSizeGreaterThan(before.size());
