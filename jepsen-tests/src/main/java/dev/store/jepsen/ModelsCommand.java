@@ -1,6 +1,6 @@
 package dev.store.jepsen;
 
-import dev.store.jepsen.seed.Models;
+import dev.store.jepsen.seededbugs.ModelTests;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,8 +48,8 @@ final class ModelsCommand implements Callable<Integer> {
     public Integer call() {
         Path directory =
                 output == null ? Path.of(System.getProperty("store.home", "."), "target", "jepsen", "models") : output;
-        return new Models(directory, List.of())
-                        .play(only, seed == null ? Models.GO_ON : seed, minutes * SECONDS_A_MINUTE, null)
+        return new ModelTests(directory, List.of())
+                        .run(only, seed == null ? ModelTests.CONTINUE : seed, minutes * SECONDS_A_MINUTE, null)
                 ? 0
                 : 1;
     }

@@ -2,7 +2,7 @@ package dev.store.jepsen;
 
 import dev.store.jepsen.run.Runner;
 import dev.store.jepsen.run.SeededDefects;
-import dev.store.jepsen.seed.SeededBugs;
+import dev.store.jepsen.seededbugs.SeededBugRunner;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -43,9 +43,9 @@ final class SeededBugsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         new Runner(System.out, options.namespaces(), SeededDefects.NONE).prepare();
-        List<SeededBugs.Catch> catches = new SeededBugs(System.out, options.namespaces(), seconds, attempts)
+        List<SeededBugRunner.Detection> catches = new SeededBugRunner(System.out, options.namespaces(), seconds, attempts)
                 .run(only, options.seed(), options.directory("seeded-bugs"));
-        long caught = catches.stream().filter(SeededBugs.Catch::caught).count();
+        long caught = catches.stream().filter(SeededBugRunner.Detection::caught).count();
         System.out.println();
         catches.forEach(System.out::println);
         System.out.println(caught + " of " + catches.size() + " seeded bugs caught");

@@ -1,4 +1,4 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SeededBugTest {
     @ParameterizedTest
     @EnumSource(SeededBug.class)
-    void itsPlaceIsStillThereInTheSources(SeededBug bug) throws IOException {
+    void everySeededBugMatchesTheSources(SeededBug bug) throws IOException {
         findPlaces(bug.edits());
     }
 
     @ParameterizedTest
-    @EnumSource(FaceBug.class)
-    void itsPlaceIsStillThereInTheSourcesOfTheFaces(FaceBug bug) throws IOException {
+    @EnumSource(ModelBug.class)
+    void everyModelBugMatchesTheSources(ModelBug bug) throws IOException {
         findPlaces(bug.edits());
     }
 
@@ -35,7 +35,7 @@ class SeededBugTest {
     }
 
     @Test
-    void anEditWithoutAPlaceIsRefused() {
+    void anEditThatDoesNotMatchOnceIsRejected() {
         assertThatThrownBy(() -> Patch.apply(new Edit("A.java", "x", "y"), "a b"))
                 .isInstanceOf(HarnessException.class)
                 .hasMessageContaining("exactly once");

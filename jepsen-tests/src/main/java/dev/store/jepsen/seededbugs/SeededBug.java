@@ -1,4 +1,4 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.run.WorkloadKind;
@@ -211,7 +211,7 @@ enum SeededBug {
                     "if (!lagged && revision % 50 != 7) {\n                waiting"));
 
     private final boolean lyingSyncs;
-    private final int leastSeconds;
+    private final int minSeconds;
     private final WorkloadKind workload;
     private final FaultGroup faults;
 
@@ -226,13 +226,13 @@ enum SeededBug {
         this(lyingSyncs, 0, workload, faults, edits);
     }
 
-    SeededBug(int leastSeconds, WorkloadKind workload, FaultGroup faults, Edit... edits) {
-        this(false, leastSeconds, workload, faults, edits);
+    SeededBug(int minSeconds, WorkloadKind workload, FaultGroup faults, Edit... edits) {
+        this(false, minSeconds, workload, faults, edits);
     }
 
-    SeededBug(boolean lyingSyncs, int leastSeconds, WorkloadKind workload, FaultGroup faults, Edit... edits) {
+    SeededBug(boolean lyingSyncs, int minSeconds, WorkloadKind workload, FaultGroup faults, Edit... edits) {
         this.lyingSyncs = lyingSyncs;
-        this.leastSeconds = leastSeconds;
+        this.minSeconds = minSeconds;
         this.workload = workload;
         this.faults = faults;
         this.edits = List.of(edits);
@@ -243,8 +243,8 @@ enum SeededBug {
     }
 
     /** The minimum duration of a run that can be expected to detect the bug. */
-    int leastSeconds() {
-        return leastSeconds;
+    int minSeconds() {
+        return minSeconds;
     }
 
     WorkloadKind workload() {

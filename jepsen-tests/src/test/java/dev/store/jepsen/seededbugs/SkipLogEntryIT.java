@@ -1,4 +1,4 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual's steps for "Crash loop on a bad log entry", with nodes that are patched to crash on one key. */
 @Timeout(1_800)
-class StepOverIT {
+class SkipLogEntryIT {
     private static final int FATAL = 70;
     private static final Pattern NAMED = Pattern.compile("applying log entry (\\d+@\\d+) again");
     private static final String COMMANDS =
@@ -34,11 +34,11 @@ class StepOverIT {
                     }""");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void anEntryThatEndsEveryMemberIsNamedAndSteppedOver() {
-        List<Path> patches = List.of(Patch.compile(List.of(POISON), folder));
+    void anEntryThatCrashesEveryMemberIsNamedAndSkipped() {
+        List<Path> patches = List.of(Patch.compile(List.of(POISON), directory));
         try (Cluster cluster = Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, patches, null))) {
             try (StoreClient client = connect(cluster)) {
                 client.kv().put("before", "v").join();

@@ -1,12 +1,12 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 import java.util.List;
 
 /**
- * Bugs that can be seeded into the services and the Java client, each with the {@linkplain Models model} that must
+ * Bugs that can be seeded into the services and the Java client, each with the {@linkplain ModelTests model} that must
  * detect it.
  */
-enum FaceBug {
+enum ModelBug {
     /** A cancelled {@code tryLock} keeps waiting, and eventually holds the lock without the application's knowledge. */
     TRIED_AND_HELD(
             "locks",
@@ -150,19 +150,19 @@ enum FaceBug {
             "subscriptions",
             api("configuration/ConfigSubscriber", "if (!swept && files != null) {", "if (!swept && files == null) {"));
 
-    private final String face;
+    private final String module;
 
     @SuppressWarnings("ImmutableEnumChecker") // immutable
     private final List<Edit> edits;
 
-    FaceBug(String face, Edit... edits) {
-        this.face = face;
+    ModelBug(String module, Edit... edits) {
+        this.module = module;
         this.edits = List.of(edits);
     }
 
     /** The name of the model that must detect the bug. */
-    String face() {
-        return face;
+    String model() {
+        return module;
     }
 
     List<Edit> edits() {

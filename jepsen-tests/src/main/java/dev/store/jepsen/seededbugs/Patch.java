@@ -1,4 +1,4 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 import dev.store.jepsen.cluster.Distribution;
 import dev.store.jepsen.cluster.HarnessException;
@@ -25,17 +25,17 @@ final class Patch {
     private Patch() {}
 
     /** Applies the edits to copies of the sources, and compiles them into a directory. */
-    static Path compile(List<Edit> edits, Path folder) {
+    static Path compile(List<Edit> edits, Path directory) {
         Distribution distribution = Distribution.find();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
             throw new HarnessException("seeded bugs need a JDK, but this is a JRE");
         }
-        Path classes = folder.resolve("classes");
+        Path classes = directory.resolve("classes");
         StringWriter messages = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             Files.createDirectories(classes);
-            List<Path> sources = write(edits, distribution.home(), folder);
+            List<Path> sources = write(edits, distribution.home(), directory);
             boolean compiled = compiler.getTask(
                             messages,
                             files,
@@ -57,11 +57,11 @@ final class Patch {
             }
             return classes;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + folder, e);
+            throw new UncheckedIOException("cannot write to " + directory, e);
         }
     }
 
-    private static List<Path> write(List<Edit> edits, Path home, Path folder) throws IOException {
+    private static List<Path> write(List<Edit> edits, Path home, Path directory) throws IOException {
         Map<String, String> texts = new LinkedHashMap<>();
         for (Edit edit : edits) {
             String text = texts.containsKey(edit.file())
@@ -71,7 +71,7 @@ final class Patch {
         }
         List<Path> sources = new ArrayList<>();
         for (Map.Entry<String, String> text : texts.entrySet()) {
-            Path source = folder.resolve("sources").resolve(text.getKey());
+            Path source = directory.resolve("sources").resolve(text.getKey());
             Files.createDirectories(source.getParent());
             Files.writeString(source, text.getValue());
             sources.add(source);

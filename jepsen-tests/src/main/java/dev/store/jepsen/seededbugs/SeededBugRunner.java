@@ -1,4 +1,4 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.run.RunResult;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Seeds one bug at a time into the product, and checks that a run or a model detects it. */
-public final class SeededBugs {
+public final class SeededBugRunner {
     private static final int NODES = 3;
 
     private final PrintStream out;
@@ -34,7 +34,7 @@ public final class SeededBugs {
      * @param seconds the duration of each run
      * @param attempts the maximum number of runs per bug, each with a different seed
      */
-    public SeededBugs(PrintStream out, boolean namespaces, int seconds, int attempts) {
+    public SeededBugRunner(PrintStream out, boolean namespaces, int seconds, int attempts) {
         this.out = out;
         this.namespaces = namespaces;
         this.seconds = seconds;
@@ -49,7 +49,7 @@ public final class SeededBugs {
      * @param runs the number of runs that were used
      * @param how a description of the detected violation
      */
-    public record Catch(String name, boolean caught, int runs, String how) {
+    public record Detection(String name, boolean caught, int runs, String how) {
         @Override
         public String toString() {
             String first = how.lines()
@@ -62,8 +62,8 @@ public final class SeededBugs {
     }
 
     /** Tests every bug whose name matches and whose faults this machine supports. */
-    public List<Catch> run(Pattern only, long seed, Path folder) {
-        List<Catch> catches = new ArrayList<>();
+    public List<Detection> run(Pattern only, long seed, Path directory) {
+        List<Detection> catches = new ArrayList<>();
         for (SeededBug bug : SeededBug.values()) {
             String name = name(bug);
             if (!only.matcher(name).matches()) {
@@ -73,22 +73,22 @@ public final class SeededBugs {
                 out.println(name + " is skipped: " + bug.faults().unavailableReason());
                 continue;
             }
-            Catch found = hunt(bug, name, seed, folder.resolve(name));
+            Detection found = detect(bug, name, seed, directory.resolve(name));
             out.println(found);
             catches.add(found);
         }
-        for (FaceBug bug : FaceBug.values()) {
+        for (ModelBug bug : ModelBug.values()) {
             String name = name(bug);
             if (only.matcher(name).matches()) {
-                Catch found = hunt(bug, name, seed, folder.resolve(name));
+                Detection found = detect(bug, name, seed, directory.resolve(name));
                 out.println(found);
                 catches.add(found);
             }
         }
         if (catches.isEmpty()) {
             throw new IllegalArgumentException("--only " + only + " (expected: a pattern that matches one of: "
-                    + Stream.concat(Arrays.stream(SeededBug.values()), Arrays.stream(FaceBug.values()))
-                            .map(SeededBugs::name)
+                    + Stream.concat(Arrays.stream(SeededBug.values()), Arrays.stream(ModelBug.values()))
+                            .map(SeededBugRunner::name)
                             .collect(Collectors.joining(", "))
                     + ")");
         }
@@ -99,31 +99,31 @@ public final class SeededBugs {
         return bug.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private Catch hunt(FaceBug bug, String name, long seed, Path folder) {
-        Path classes = Patch.compile(bug.edits(), folder);
-        Path output = folder.resolve("output.txt");
-        Models models = new Models(folder, List.of(classes));
-        boolean held = models.play(bug.face(), seed, (long) seconds * attempts, output);
+    private Detection detect(ModelBug bug, String name, long seed, Path directory) {
+        Path classes = Patch.compile(bug.edits(), directory);
+        Path output = directory.resolve("output.txt");
+        ModelTests models = new ModelTests(directory, List.of(classes));
+        boolean held = models.run(bug.model(), seed, (long) seconds * attempts, output);
         try {
-            return new Catch(name, !held, (int) (models.next(bug.face()) - seed), Files.readString(output));
+            return new Detection(name, !held, (int) (models.next(bug.model()) - seed), Files.readString(output));
         } catch (IOException e) {
             throw new HarnessException("cannot read " + output, e);
         }
     }
 
-    private Catch hunt(SeededBug bug, String name, long seed, Path folder) {
-        Path classes = Patch.compile(bug.edits(), folder);
+    private Detection detect(SeededBug bug, String name, long seed, Path directory) {
+        Path classes = Patch.compile(bug.edits(), directory);
         Runner runner = new Runner(out, namespaces, new SeededDefects(List.of(classes), bug.lyingSyncs()));
         String last = "";
         for (int i = 1; i <= attempts; i++) {
-            int time = Math.max(seconds, bug.leastSeconds());
+            int time = Math.max(seconds, bug.minSeconds());
             RunSpec cell = new RunSpec(bug.workload(), bug.faults(), time, NODES, seed + i);
-            RunResult outcome = runner.run(cell, folder.resolve("run-" + i));
+            RunResult outcome = runner.run(cell, directory.resolve("run-" + i));
             last = String.join("\n", outcome.reasons());
             if (outcome.status() == RunResult.Status.VIOLATION) {
-                return new Catch(name, true, i, last);
+                return new Detection(name, true, i, last);
             }
         }
-        return new Catch(name, false, attempts, last);
+        return new Detection(name, false, attempts, last);
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.jepsen.seed;
+package dev.store.jepsen.seededbugs;
 
 /**
  * A text replacement in a source file.
