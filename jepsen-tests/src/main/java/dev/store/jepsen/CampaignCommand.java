@@ -8,7 +8,7 @@ import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.run.WorkloadKind;
 import dev.store.jepsen.series.Campaign;
 import dev.store.jepsen.series.CampaignPlan;
-import dev.store.jepsen.series.Plans;
+import dev.store.jepsen.series.SavedPlans;
 import dev.store.jepsen.series.Series;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -54,7 +54,7 @@ final class CampaignCommand implements Callable<Integer> {
                         + plan.faults().cliName())
                 : resume;
         if (resume == null) {
-            plan.keep(directory);
+            plan.save(directory);
         }
         Runner runner = new Runner(System.out, !plan.loopback(), SeededDefects.NONE);
         runner.prepare();
@@ -68,7 +68,7 @@ final class CampaignCommand implements Callable<Integer> {
                 System.out);
         boolean enough = campaign.run(series);
         int exitCode = series.finish();
-        System.out.println(campaign.bites() + " faults took effect (target: " + plan.bites() + ")");
+        System.out.println(campaign.effectiveFaults() + " faults took effect (target: " + plan.bites() + ")");
         return exitCode == 0 && !enough ? RunResult.Status.INVALID_RUN.exitCode() : exitCode;
     }
 
@@ -99,10 +99,10 @@ final class CampaignCommand implements Callable<Integer> {
 
     private CampaignPlan resumed(Path directory) {
         CampaignPlan plan = CampaignPlan.of(directory);
-        Plans.same("--workload", workload, plan.workload().cliName());
-        Plans.same("--fault", fault, plan.faults().cliName());
-        Plans.same("--bites", bites, plan.bites());
-        Plans.same("--time", seconds, plan.seconds());
+        SavedPlans.requireSame("--workload", workload, plan.workload().cliName());
+        SavedPlans.requireSame("--fault", fault, plan.faults().cliName());
+        SavedPlans.requireSame("--bites", bites, plan.bites());
+        SavedPlans.requireSame("--time", seconds, plan.seconds());
         options.requireSame(plan.nodes(), plan.seed(), plan.loopback());
         return plan;
     }

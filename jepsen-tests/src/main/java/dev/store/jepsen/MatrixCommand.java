@@ -8,7 +8,7 @@ import dev.store.jepsen.run.Runner;
 import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.series.Matrix;
 import dev.store.jepsen.series.MatrixPlan;
-import dev.store.jepsen.series.Plans;
+import dev.store.jepsen.series.SavedPlans;
 import dev.store.jepsen.series.Series;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +86,7 @@ final class MatrixCommand implements Callable<Integer> {
         MatrixPlan plan = resume == null ? plan() : resumed(resume);
         Path directory = resume == null ? options.directory("matrix") : resume;
         if (resume == null) {
-            plan.keep(directory);
+            plan.save(directory);
         }
         Runner runner = new Runner(System.out, !plan.loopback(), SeededDefects.NONE);
         runner.prepare();
@@ -137,10 +137,10 @@ final class MatrixCommand implements Callable<Integer> {
 
     private MatrixPlan resumed(Path directory) {
         MatrixPlan plan = MatrixPlan.of(directory);
-        Plans.same("--tier", tier == null ? null : word(tier), plan.tier());
-        Plans.same("--only", only == null ? null : only.pattern(), plan.only());
-        Plans.same("--time", seconds, plan.seconds());
-        Plans.same("--together", together ? true : null, plan.together());
+        SavedPlans.requireSame("--tier", tier == null ? null : word(tier), plan.tier());
+        SavedPlans.requireSame("--only", only == null ? null : only.pattern(), plan.only());
+        SavedPlans.requireSame("--time", seconds, plan.seconds());
+        SavedPlans.requireSame("--together", together ? true : null, plan.together());
         options.requireSame(plan.nodes(), plan.seed(), plan.loopback());
         return plan;
     }

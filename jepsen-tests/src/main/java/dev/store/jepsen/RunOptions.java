@@ -4,7 +4,7 @@ import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.run.BackgroundLoad;
 import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.WorkloadKind;
-import dev.store.jepsen.series.Plans;
+import dev.store.jepsen.series.SavedPlans;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -66,9 +66,9 @@ final class RunOptions {
 
     /** With {@code --resume}, rejects options that differ from the saved plan. */
     void requireSame(int plannedNodes, long plannedSeed, boolean plannedLoopback) {
-        Plans.same("--nodes", nodes, plannedNodes);
-        Plans.same("--seed", seed, plannedSeed);
-        Plans.same("--loopback", loopback ? true : null, plannedLoopback);
+        SavedPlans.requireSame("--nodes", nodes, plannedNodes);
+        SavedPlans.requireSame("--seed", seed, plannedSeed);
+        SavedPlans.requireSame("--loopback", loopback ? true : null, plannedLoopback);
         if (!size().isNone()) {
             throw new IllegalArgumentException(size() + " (expected: none of these with --resume)");
         }

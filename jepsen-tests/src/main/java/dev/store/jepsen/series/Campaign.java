@@ -8,10 +8,10 @@ import dev.store.jepsen.report.RunRecord;
  */
 public final class Campaign {
     /** The campaign gives up after this many consecutive rounds in which no fault took effect. */
-    private static final int PATIENCE = 3;
+    private static final int MAX_FRUITLESS_ROUNDS = 3;
 
     private final CampaignPlan plan;
-    private long bites;
+    private long effectiveFaults;
     private int fruitless;
 
     public Campaign(CampaignPlan plan) {
@@ -20,17 +20,17 @@ public final class Campaign {
 
     /** Runs the remaining rounds, and returns whether enough faults took effect. */
     public boolean run(Series series) {
-        for (int round = 0; bites < plan.bites() && fruitless < PATIENCE; round++) {
-            RunRecord run = series.take(plan.cell(round));
+        for (int round = 0; effectiveFaults < plan.bites() && fruitless < MAX_FRUITLESS_ROUNDS; round++) {
+            RunRecord run = series.runOrReuse(plan.cell(round));
             long more = run.isConclusive() ? run.figures().effectiveFaults() : 0;
-            bites += more;
+            effectiveFaults += more;
             fruitless = more == 0 ? fruitless + 1 : 0;
         }
-        return bites >= plan.bites();
+        return effectiveFaults >= plan.bites();
     }
 
     /** The number of faults that took effect in conclusive rounds. */
-    public long bites() {
-        return bites;
+    public long effectiveFaults() {
+        return effectiveFaults;
     }
 }

@@ -34,13 +34,13 @@ public record CampaignPlan(
     public static final String FILE = "campaign.json";
 
     /** Loads the plan of an interrupted campaign. Throws IllegalArgumentException if the directory has none. */
-    public static CampaignPlan of(Path folder) {
-        return Plans.read(folder.resolve(FILE), CampaignPlan.class);
+    public static CampaignPlan of(Path directory) {
+        return SavedPlans.read(directory.resolve(FILE), CampaignPlan.class);
     }
 
     /** Saves the plan in a directory. */
-    public void keep(Path folder) {
-        JsonFile.write(folder.resolve(FILE), this);
+    public void save(Path directory) {
+        JsonFile.write(directory.resolve(FILE), this);
     }
 
     /** The parameters of a round, counted from 0. */

@@ -35,13 +35,13 @@ public final class Matrix {
             List<RunSpec> missing =
                     group.stream().filter(cell -> !series.has(cell)).toList();
             if (missing.isEmpty()) {
-                series.take(group);
+                series.runOrReuse(group);
             } else if (System.nanoTime() - start < limit.toNanos()) {
                 out.println();
                 out.println((i + 1) + " of " + groups.size());
-                series.take(group);
+                series.runOrReuse(group);
             } else {
-                series.take(group.stream().filter(series::has).toList());
+                series.runOrReuse(group.stream().filter(series::has).toList());
                 left += missing.size();
             }
         }

@@ -47,12 +47,12 @@ public record MatrixPlan(
     }
 
     /** Loads the plan of an interrupted matrix. Throws IllegalArgumentException if the directory has none. */
-    public static MatrixPlan of(Path folder) {
-        return Plans.read(folder.resolve(FILE), MatrixPlan.class);
+    public static MatrixPlan of(Path directory) {
+        return SavedPlans.read(directory.resolve(FILE), MatrixPlan.class);
     }
 
     /** Saves the plan in a directory. */
-    public void keep(Path folder) {
-        JsonFile.write(folder.resolve(FILE), this);
+    public void save(Path directory) {
+        JsonFile.write(directory.resolve(FILE), this);
     }
 }

@@ -28,9 +28,9 @@ public final class Series {
     private static final String STOPPED = ".stopped-";
     private static final String EARLIER = ".earlier-";
 
-    private final Path folder;
+    private final Path directory;
     private final Runs runs;
-    private final Predicate<RunRecord> counts;
+    private final Predicate<RunRecord> isCurrent;
     private final PrintStream out;
     private final List<HtmlReport.Section> sections = new ArrayList<>();
 
@@ -42,41 +42,41 @@ public final class Series {
     /**
      * Creates a series.
      *
-     * @param folder the parent directory of all runs
-     * @param counts whether a saved run still applies to the current build
+     * @param directory the parent directory of all runs
+     * @param isCurrent whether a saved run still applies to the current build
      * @param out receives progress messages
      */
-    public Series(Path folder, Runs runs, Predicate<RunRecord> counts, PrintStream out) {
-        this.folder = folder;
+    public Series(Path directory, Runs runs, Predicate<RunRecord> isCurrent, PrintStream out) {
+        this.directory = directory;
         this.runs = runs;
-        this.counts = counts;
+        this.isCurrent = isCurrent;
         this.out = out;
     }
 
     /** Whether the directory has a reusable result for this cell. */
     public boolean has(RunSpec cell) {
-        return found(cell).filter(this::stays).isPresent();
+        return found(cell).filter(this::isReusable).isPresent();
     }
 
     /**
      * Reuses the saved result of a cell, or executes it. A violation is never overwritten by a rerun, unless the user
      * asks to repeat the runs of an earlier build. The directory of a result that is not reused is renamed.
      */
-    public RunRecord take(RunSpec cell) {
-        take(List.of(cell));
+    public RunRecord runOrReuse(RunSpec cell) {
+        runOrReuse(List.of(cell));
         return sections.get(sections.size() - 1).run();
     }
 
     /**
-     * Like {@link #take(RunSpec)}, for cells that can share a cluster. A cell that was inconclusive gets its own cluster.
+     * Like {@link #runOrReuse(RunSpec)}, for cells that can share a cluster. A cell that was inconclusive gets its own cluster.
      */
-    public void take(List<RunSpec> cells) {
+    public void runOrReuse(List<RunSpec> cells) {
         List<RunSpec> together = new ArrayList<>();
         List<RunSpec> alone = new ArrayList<>();
         for (RunSpec cell : cells) {
             Path place = place(cell);
             Optional<RunRecord> found = found(cell);
-            if (found.isPresent() && stays(found.get())) {
+            if (found.isPresent() && isReusable(found.get())) {
                 out.println("reusing " + cell + ": " + found.get().status());
                 sections.add(HtmlReport.Section.of(found.get(), place));
                 continue;
@@ -106,7 +106,7 @@ public final class Series {
     }
 
     private Path place(RunSpec cell) {
-        return folder.resolve(cell.name());
+        return directory.resolve(cell.name());
     }
 
     /** Writes the report, prints the totals and returns the exit code. */
@@ -122,21 +122,21 @@ public final class Series {
     }
 
     Summary summary() {
-        return Summary.of(sections.stream().map(HtmlReport.Section::run).toList(), setAside());
+        return Summary.of(sections.stream().map(HtmlReport.Section::run).toList(), repeatedRuns());
     }
 
     private String write() {
-        SummaryFiles.write(summary(), folder);
-        return HtmlReport.write(sections, folder);
+        SummaryFiles.write(summary(), directory);
+        return HtmlReport.write(sections, directory);
     }
 
-    private boolean stays(RunRecord run) {
-        return run.isConclusive() && counts.test(run);
+    private boolean isReusable(RunRecord run) {
+        return run.isConclusive() && isCurrent.test(run);
     }
 
     /** The saved result of a cell. Empty if there is none, or if the run was interrupted. */
     private Optional<RunRecord> found(RunSpec cell) {
-        Path file = folder.resolve(cell.name()).resolve(RunRecord.FILE);
+        Path file = directory.resolve(cell.name()).resolve(RunRecord.FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -162,15 +162,15 @@ public final class Series {
     }
 
     /** The number of inconclusive runs that were repeated. */
-    private int setAside() {
-        if (!Files.exists(folder)) {
+    private int repeatedRuns() {
+        if (!Files.exists(directory)) {
             return 0;
         }
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             return (int) all.filter(path -> path.getFileName().toString().contains(INVALID))
                     .count();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot list " + folder, e);
+            throw new UncheckedIOException("cannot list " + directory, e);
         }
     }
 }

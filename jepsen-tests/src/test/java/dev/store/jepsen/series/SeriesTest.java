@@ -34,25 +34,25 @@ class SeriesTest {
     private final RunSpec cell = new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 15, 3, 7);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void whatIsValidIsKeptAsItWas() {
-        RunRecord first = series(RunRecord.VALID).take(cell);
+    void validRunsAreReused() {
+        RunRecord first = series(RunRecord.VALID).runOrReuse(cell);
         Series second = series(RunRecord.INVALID);
 
-        assertThat(second.take(cell)).isEqualTo(first);
+        assertThat(second.runOrReuse(cell)).isEqualTo(first);
         assertThat(second.finish()).isZero();
         assertThat(done).hasSize(1);
-        assertThat(folder.resolve("index.html")).content().contains("set under kill");
+        assertThat(directory.resolve("index.html")).content().contains("set under kill");
         assertThat(printed.toString(StandardCharsets.UTF_8)).contains("1 histories", "0 violations");
     }
 
     @Test
-    void aViolationIsNeverRunAway() {
-        series(RunRecord.VIOLATION).take(cell);
+    void aViolationIsNeverOverwrittenByARerun() {
+        series(RunRecord.VIOLATION).runOrReuse(cell);
         Series second = series(RunRecord.VALID);
-        second.take(cell);
+        second.runOrReuse(cell);
 
         assertThat(done).hasSize(1);
         assertThat(second.finish()).isEqualTo(1);
@@ -60,44 +60,44 @@ class SeriesTest {
     }
 
     @Test
-    void whatShowedNothingIsDoneAgainAndItsEvidenceStays() {
-        series(RunRecord.INVALID).take(cell);
-        series(RunRecord.INVALID).take(cell);
+    void anInconclusiveRunIsRepeatedAndItsFilesAreKept() {
+        series(RunRecord.INVALID).runOrReuse(cell);
+        series(RunRecord.INVALID).runOrReuse(cell);
         Series third = series(RunRecord.VALID);
-        third.take(cell);
+        third.runOrReuse(cell);
 
         assertThat(done).hasSize(3);
-        assertThat(folder.resolve(cell.name() + ".invalid-1").resolve(RunRecord.FILE))
+        assertThat(directory.resolve(cell.name() + ".invalid-1").resolve(RunRecord.FILE))
                 .exists();
-        assertThat(folder.resolve(cell.name() + ".invalid-2").resolve(RunRecord.FILE))
+        assertThat(directory.resolve(cell.name() + ".invalid-2").resolve(RunRecord.FILE))
                 .exists();
         assertThat(third.summary().repeated()).isEqualTo(2);
         assertThat(third.finish()).isZero();
     }
 
     @Test
-    void whatAnEarlierBuildDidIsDoneAgainOnlyIfAsked() {
-        series(RunRecord.VIOLATION).take(cell);
+    void runsOfAnEarlierBuildAreRepeatedOnlyOnRequest() {
+        series(RunRecord.VIOLATION).runOrReuse(cell);
         build = "b2";
-        series(RunRecord.VALID).take(cell);
+        series(RunRecord.VALID).runOrReuse(cell);
         assertThat(done).hasSize(1);
 
         renew = true;
         Series renewed = series(RunRecord.VALID);
-        renewed.take(cell);
-        series(RunRecord.VALID).take(cell);
+        renewed.runOrReuse(cell);
+        series(RunRecord.VALID).runOrReuse(cell);
 
         assertThat(done).hasSize(2);
-        assertThat(folder.resolve(cell.name() + ".earlier-1").resolve(RunRecord.FILE))
+        assertThat(directory.resolve(cell.name() + ".earlier-1").resolve(RunRecord.FILE))
                 .exists();
         assertThat(renewed.summary().builds()).isEqualTo(Map.of("b2", 1L));
         assertThat(renewed.finish()).isZero();
     }
 
     @Test
-    void aMatrixThatHasNoTimeLeftGoesOnAnotherTime() {
+    void aMatrixThatRunsOutOfTimeCanBeResumed() {
         RunSpec second = new RunSpec(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
-        series(RunRecord.VALID).take(second);
+        series(RunRecord.VALID).runOrReuse(second);
         Matrix matrix = new Matrix(
                 List.of(List.of(cell), List.of(second)), new PrintStream(printed, true, StandardCharsets.UTF_8));
 
@@ -110,7 +110,7 @@ class SeriesTest {
     }
 
     @Test
-    void workloadsOfOneFaultCanShareAClusterAndWhatShowedNothingGetsOneForItself() {
+    void workloadsShareAClusterAndAnInconclusiveOneIsRepeatedAlone() {
         RunSpec second = new RunSpec(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
         RunSpec other = new RunSpec(WorkloadKind.BANK, FaultGroup.PAUSE, 15, 3, 7);
         List<List<RunSpec>> groups =
@@ -128,50 +128,50 @@ class SeriesTest {
 
     @Test
     void aRunThatWasStoppedIsDoneAgain() throws Exception {
-        Path place = folder.resolve(cell.name());
+        Path place = directory.resolve(cell.name());
         Files.createDirectories(place);
         Files.writeString(place.resolve("history.edn"), "");
         Series series = series(RunRecord.VALID);
-        series.take(cell);
+        series.runOrReuse(cell);
 
         assertThat(done).hasSize(1);
-        assertThat(folder.resolve(cell.name() + ".stopped-1").resolve("history.edn"))
+        assertThat(directory.resolve(cell.name() + ".stopped-1").resolve("history.edn"))
                 .exists();
         assertThat(series.summary().repeated()).isZero();
     }
 
     @Test
-    void aRunOfAnotherLengthIsNotTakenForIt() {
-        series(RunRecord.VALID).take(cell);
+    void aRunWithAnotherDurationIsNotReused() {
+        series(RunRecord.VALID).runOrReuse(cell);
 
-        assertThatThrownBy(() -> series(RunRecord.VALID).take(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
+        assertThatThrownBy(() -> series(RunRecord.VALID).runOrReuse(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--time 15")
                 .hasMessageContaining("--time 20");
     }
 
     @Test
-    void aCampaignEndsWhenEnoughHasBittenAndGoesOnWhereItWasStopped() {
+    void aCampaignStopsAfterEnoughEffectiveFaultsAndCanBeResumed() {
         CampaignPlan plan =
                 new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
         Campaign stopped = new Campaign(plan);
         assertThat(stopped.run(series(RunRecord.VALID))).isTrue();
         // Two faults take effect in each round, so three rounds are needed.
         assertThat(done).extracting(RunSpec::seed).containsExactly(7L, 8L, 9L);
-        assertThat(stopped.bites()).isEqualTo(6);
+        assertThat(stopped.effectiveFaults()).isEqualTo(6);
 
         assertThat(new Campaign(plan).run(series(RunRecord.INVALID))).isTrue();
         assertThat(done).hasSize(3);
     }
 
     @Test
-    void aCampaignInWhichNothingBitesEnds() {
+    void aCampaignWithoutEffectiveFaultsGivesUp() {
         CampaignPlan plan =
                 new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
         Campaign campaign = new Campaign(plan);
 
         assertThat(campaign.run(series(RunRecord.INVALID))).isFalse();
-        assertThat(campaign.bites()).isZero();
+        assertThat(campaign.effectiveFaults()).isZero();
         assertThat(done).hasSize(3);
     }
 
@@ -180,35 +180,35 @@ class SeriesTest {
         MatrixPlan matrix = new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false);
         CampaignPlan campaign =
                 new CampaignPlan(WorkloadKind.SET, FaultGroup.POWER_ALL, 30, 60, 5, 7, false, new BackgroundLoad(9, 99, 3), true);
-        matrix.keep(folder);
-        campaign.keep(folder);
+        matrix.save(directory);
+        campaign.save(directory);
 
-        assertThat(MatrixPlan.of(folder)).isEqualTo(matrix);
-        assertThat(CampaignPlan.of(folder)).isEqualTo(campaign);
+        assertThat(MatrixPlan.of(directory)).isEqualTo(matrix);
+        assertThat(CampaignPlan.of(directory)).isEqualTo(campaign);
     }
 
     @Test
     void planThatWasWrittenBeforeThereWereSizesHasNone() throws Exception {
-        new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false).keep(folder);
-        Path file = folder.resolve(MatrixPlan.FILE);
+        new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false).save(directory);
+        Path file = directory.resolve(MatrixPlan.FILE);
         String now = Files.readString(file);
         String old = now.replaceAll("(?s),\\s*\"size\"\\s*:\\s*\\{[^}]*}", "");
         assertThat(old).isNotEqualTo(now).doesNotContain("size");
         Files.writeString(file, old);
 
-        assertThat(MatrixPlan.of(folder).cells()).containsExactly(cell);
+        assertThat(MatrixPlan.of(directory).cells()).containsExactly(cell);
     }
 
     @Test
-    void whatIsNoPlanIsRefused() throws Exception {
-        assertThatThrownBy(() -> MatrixPlan.of(folder))
+    void anInvalidPlanIsRejected() throws Exception {
+        assertThatThrownBy(() -> MatrixPlan.of(directory))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("matrix.json");
-        Files.writeString(folder.resolve(MatrixPlan.FILE), "{}");
-        assertThatThrownBy(() -> MatrixPlan.of(folder)).isInstanceOf(IllegalArgumentException.class);
-        Plans.same("--seed", null, 7L);
-        Plans.same("--seed", 7L, 7L);
-        assertThatThrownBy(() -> Plans.same("--seed", 8L, 7L))
+        Files.writeString(directory.resolve(MatrixPlan.FILE), "{}");
+        assertThatThrownBy(() -> MatrixPlan.of(directory)).isInstanceOf(IllegalArgumentException.class);
+        SavedPlans.requireSame("--seed", null, 7L);
+        SavedPlans.requireSame("--seed", 7L, 7L);
+        assertThatThrownBy(() -> SavedPlans.requireSame("--seed", 8L, 7L))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--seed: 8 (expected: none, or 7");
     }
@@ -216,7 +216,7 @@ class SeriesTest {
     /** Returns a series whose runs have this status, with two effective faults each. */
     private Series series(String status) {
         return new Series(
-                folder,
+                directory,
                 (cells, places) -> {
                     done.addAll(cells);
                     List<RunRecord> runs =
@@ -233,7 +233,7 @@ class SeriesTest {
 
     private RunRecord run(RunSpec cell, String status) {
         RunStatistics counted = SummaryTest.metrics(100, 2, "kill-leader");
-        RunStatistics figures = new RunStatistics(
+        RunStatistics metrics = new RunStatistics(
                 counted.ok(),
                 counted.failed(),
                 counted.unknown(),
@@ -252,6 +252,6 @@ class SeriesTest {
                 Map.of("traffic", 20_000L),
                 List.of("a <reason> of #1"),
                 List.of("kill-leader: n1 gone"),
-                figures);
+                metrics);
     }
 }

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Loads saved plans for {@code --resume}, and checks the command line against them. */
-public final class Plans {
-    private Plans() {}
+public final class SavedPlans {
+    private SavedPlans() {}
 
     static <T> T read(Path file, Class<T> type) {
         if (!Files.exists(file)) {
@@ -20,7 +20,7 @@ public final class Plans {
     /**
      * Rejects an option that differs from the saved plan, because the remaining runs would not match the earlier ones.
      */
-    public static void same(String option, @Nullable Object given, Object planned) {
+    public static void requireSame(String option, @Nullable Object given, Object planned) {
         if (given != null && !given.equals(planned)) {
             throw new IllegalArgumentException(
                     option + ": " + given + " (expected: none, or " + planned + " as in the saved plan)");
