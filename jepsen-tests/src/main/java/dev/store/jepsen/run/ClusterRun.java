@@ -9,7 +9,7 @@ import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.nemesis.Nemesis;
-import dev.store.jepsen.workload.Population;
+import dev.store.jepsen.workload.IdleClients;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class ClusterRun implements AutoCloseable {
     private final HistoryRecorder recorder;
     private final Random random;
     private final List<WorkloadRun> lanes = new ArrayList<>();
-    private final Population population;
+    private final IdleClients population;
     private final Nemesis nemesis;
     private final Compactor compactor;
     private final ProgressPrinter progress;
@@ -56,7 +56,7 @@ final class ClusterRun implements AutoCloseable {
         for (int i = 0; i < cells.size(); i++) {
             lanes.add(new WorkloadRun(cells.get(i), cluster, histories.get(i), random));
         }
-        this.population = new Population(nodes, cell.size().clients());
+        this.population = new IdleClients(nodes, cell.size().clients());
         this.nemesis = new Nemesis(cluster, recorder, new Random(random.nextLong()));
         // Never compact beyond the revision up to which all timelines have been recorded.
         this.compactor = new Compactor(nodes, recorder, new Random(random.nextLong()), this::seen);

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * The {@code access} workload: one client grants and revokes a permission while others keep writing with it. The
  * anonymous user is made an administrator, so that other workloads on the cluster are not affected.
  */
-public final class AccessWorkload extends ClientsWorkload {
+public final class AccessWorkload extends AbstractWorkload {
     /** The operation that grants the permission (argument true) or revokes it (false). */
     public static final String ALLOW = "allow";
 
@@ -46,22 +46,22 @@ public final class AccessWorkload extends ClientsWorkload {
     private final String name;
     private final Grant grant;
     private final AtomicLong values = new AtomicLong();
-    private final Clients administrator = new Clients();
+    private final ClientThreads administrator = new ClientThreads();
     private volatile String token = "";
 
     public AccessWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("access", CLIENTS, 5));
+        super(nodes, recorder, random, ClientGroup.of("access", CLIENTS, 5));
         this.name = "writer-" + Long.toHexString(random.nextLong());
         this.grant = Grant.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_KEYS)
                 .addActions(AccessAction.ACCESS_ACTION_WRITE)
-                .setNames(KeySelector.newBuilder().setPrefix(Caller.bytes(name + "/")))
+                .setNames(KeySelector.newBuilder().setPrefix(RandomNodeClient.bytes(name + "/")))
                 .build();
     }
 
     @Override
     public void prepare() {
-        surely(access -> {
+        retryUntilDone(access -> {
             var unused = access.changeUser(ChangeUserRequest.newBuilder()
                     .setName("anonymous")
                     .setCreate(true)
@@ -69,25 +69,25 @@ public final class AccessWorkload extends ClientsWorkload {
                     .build());
         });
         // Enforcing access control requires an administrator other than the anonymous user.
-        surely(access -> {
+        retryUntilDone(access -> {
             var unused = access.createToken(CreateTokenRequest.newBuilder()
                     .setName(name + "-administrator")
                     .addRoles("administrator")
                     .build());
         });
-        surely(access -> {
+        retryUntilDone(access -> {
             var unused = access.changeRole(ChangeRoleRequest.newBuilder()
                     .setName(name)
                     .setCreate(true)
                     .addAddGrants(grant)
                     .build());
         });
-        surely(access -> token = access.createToken(CreateTokenRequest.newBuilder()
+        retryUntilDone(access -> token = access.createToken(CreateTokenRequest.newBuilder()
                         .setName(name)
                         .addRoles(name)
                         .build())
                 .getSecret());
-        surely(access -> {
+        retryUntilDone(access -> {
             var unused = access.setAccessMode(SetAccessModeRequest.newBuilder()
                     .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                     .build());
@@ -98,7 +98,7 @@ public final class AccessWorkload extends ClientsWorkload {
      * Retries a change until it succeeds, or until an earlier attempt whose response was lost turns out to have
      * succeeded.
      */
-    private void surely(Consumer<AccessGrpc.AccessBlockingStub> change) {
+    private void retryUntilDone(Consumer<AccessGrpc.AccessBlockingStub> change) {
         Await.until(Await.TIMEOUT, "the setup of access control", () -> {
             try {
                 change.accept(access(nodes.get(random.nextInt(nodes.size())).client()));
@@ -112,7 +112,7 @@ public final class AccessWorkload extends ClientsWorkload {
     @Override
     public void start() {
         administrator.start("administrator", 1, Duration.ofMillis(100), random, mine -> {
-            Caller caller = newCaller(mine);
+            RandomNodeClient caller = newCaller(mine);
             AtomicLong turn = new AtomicLong();
             return () -> allow(caller, turn.incrementAndGet() % 2 == 0);
         });
@@ -129,37 +129,37 @@ public final class AccessWorkload extends ClientsWorkload {
      * Grants or revokes the permission without retrying. If an earlier attempt succeeded without a response, this one
      * is rejected, and the next one makes the opposite change.
      */
-    private void allow(Caller caller, boolean allowed) {
+    private void allow(RandomNodeClient caller, boolean allowed) {
         ChangeRoleRequest.Builder change = ChangeRoleRequest.newBuilder().setName(name);
         ChangeRoleRequest request = (allowed ? change.addAddGrants(grant) : change.addRemoveGrants(grant)).build();
-        var unused = caller.change(
+        var unused = caller.write(
                 ALLOW,
                 allowed,
                 Map.of("key", name),
-                node -> Caller.Answer.at(
+                node -> RandomNodeClient.Completion.at(
                         null, access(node).changeRole(request).getHeader().getRevision()));
     }
 
     @Override
     Runnable client(Random mine) {
-        Caller caller = newCaller(mine);
-        Metadata proof = new Metadata();
-        proof.put(AUTHORIZATION, "Bearer " + token);
+        RandomNodeClient caller = newCaller(mine);
+        Metadata credentials = new Metadata();
+        credentials.put(AUTHORIZATION, "Bearer " + token);
         return () -> {
             String value = "v" + values.incrementAndGet();
             PutRequest put = PutRequest.newBuilder()
                     .setPut(Put.newBuilder()
-                            .setKey(Caller.bytes(name + "/" + mine.nextInt(100)))
-                            .setValue(Caller.bytes(value)))
+                            .setKey(RandomNodeClient.bytes(name + "/" + mine.nextInt(100)))
+                            .setValue(RandomNodeClient.bytes(value)))
                     .build();
-            var unused = caller.change(
+            var unused = caller.write(
                     WRITE,
                     value,
                     Map.of("key", name),
-                    node -> Caller.Answer.at(
+                    node -> RandomNodeClient.Completion.at(
                             null,
                             node.kv(DEADLINE)
-                                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(proof))
+                                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(credentials))
                                     .put(put)
                                     .getHeader()
                                     .getRevision()));

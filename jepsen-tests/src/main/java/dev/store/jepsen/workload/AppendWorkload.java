@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * <p>Each list is one value. A transaction uses optimistic concurrency: it reads all its keys at one revision, and
  * writes only if none of them has changed.
  */
-public final class AppendWorkload extends ClientsWorkload {
+public final class AppendWorkload extends AbstractWorkload {
     private static final String PREFIX = "append/";
     private static final int CLIENTS = 9;
     private static final int ACTIVE = 6;
@@ -44,7 +44,7 @@ public final class AppendWorkload extends ClientsWorkload {
     private final AtomicLong elements = new AtomicLong();
 
     public AppendWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("append", CLIENTS, 10));
+        super(nodes, recorder, random, ClientGroup.of("append", CLIENTS, 10));
     }
 
     /** A micro-operation: the element to append, or 0 for a read. */
@@ -58,20 +58,20 @@ public final class AppendWorkload extends ClientsWorkload {
 
     @Override
     Runnable client(Random mine) {
-        Caller caller = newCaller(mine);
+        RandomNodeClient caller = newCaller(mine);
         return () -> {
             List<Mop> mops = mops(mine);
-            caller.change("txn", arguments(mops), Map.of(), client -> run(client, mops));
+            caller.write("txn", arguments(mops), Map.of(), client -> run(client, mops));
         };
     }
 
     @Override
     public void finish() {
-        Caller caller = newCaller(random);
+        RandomNodeClient caller = newCaller(random);
         long last = elements.get() / PER_KEY + ACTIVE;
         for (long i = 0; i <= last; i++) {
             List<Mop> mops = List.of(new Mop(PREFIX + i, 0));
-            Await.until(Await.TIMEOUT, "the final read of a list", () -> caller.look(
+            Await.until(Await.TIMEOUT, "the final read of a list", () -> caller.read(
                             "txn", arguments(mops), Map.of(), client -> run(client, mops))
                     .isPresent());
         }
@@ -93,30 +93,30 @@ public final class AppendWorkload extends ClientsWorkload {
         return mops.stream().map(mop -> (Object) mop.argument()).toList();
     }
 
-    private static Caller.Answer run(NodeClient client, List<Mop> mops) {
+    private static RandomNodeClient.Completion run(NodeClient client, List<Mop> mops) {
         Set<String> keys = mops.stream().map(Mop::key).collect(Collectors.toCollection(LinkedHashSet::new));
         State before = read(client, keys);
         Map<String, List<Long>> lists = new HashMap<>(before.lists());
         Set<String> written = new LinkedHashSet<>();
-        List<Object> answer = new ArrayList<>();
+        List<Object> reply = new ArrayList<>();
         for (Mop mop : mops) {
             if (mop.element() > 0) {
                 List<Long> list = new ArrayList<>(lists.getOrDefault(mop.key(), List.of()));
                 list.add(mop.element());
                 lists.put(mop.key(), list);
                 written.add(mop.key());
-                answer.add(mop.argument());
+                reply.add(mop.argument());
             } else {
-                answer.add(List.of(READ, mop.key(), List.copyOf(lists.getOrDefault(mop.key(), List.of()))));
+                reply.add(List.of(READ, mop.key(), List.copyOf(lists.getOrDefault(mop.key(), List.of()))));
             }
         }
         if (written.isEmpty()) {
-            return Caller.Answer.at(answer, before.revision());
+            return RandomNodeClient.Completion.at(reply, before.revision());
         }
         Txn.Builder txn = Txn.newBuilder();
         for (String key : keys) {
             txn.addCompares(Compare.newBuilder()
-                    .setKeys(KeySelector.newBuilder().setKey(Caller.bytes(key)))
+                    .setKeys(KeySelector.newBuilder().setKey(RandomNodeClient.bytes(key)))
                     .setModRevision(before.revisions().getOrDefault(key, 0L)));
         }
         for (String key : written) {
@@ -124,13 +124,13 @@ public final class AppendWorkload extends ClientsWorkload {
                     .map(String::valueOf)
                     .collect(Collectors.joining(","));
             txn.addThen(TxnOp.newBuilder()
-                    .setPut(Put.newBuilder().setKey(Caller.bytes(key)).setValue(Caller.bytes(value))));
+                    .setPut(Put.newBuilder().setKey(RandomNodeClient.bytes(key)).setValue(RandomNodeClient.bytes(value))));
         }
-        TxnResponse response = client.kv(Caller.DEADLINE)
+        TxnResponse response = client.kv(RandomNodeClient.DEADLINE)
                 .txn(TxnRequest.newBuilder().setTxn(txn).build());
         return response.getResult().getSucceeded()
-                ? Caller.Answer.at(answer, response.getHeader().getRevision())
-                : Caller.Answer.refused("conflict with a concurrent write");
+                ? RandomNodeClient.Completion.at(reply, response.getHeader().getRevision())
+                : RandomNodeClient.Completion.rejected("conflict with a concurrent write");
     }
 
     private static State read(NodeClient client, Set<String> keys) {
@@ -138,9 +138,9 @@ public final class AppendWorkload extends ClientsWorkload {
         for (String key : keys) {
             txn.addThen(TxnOp.newBuilder()
                     .setRange(
-                            Range.newBuilder().setKeys(KeySelector.newBuilder().setKey(Caller.bytes(key)))));
+                            Range.newBuilder().setKeys(KeySelector.newBuilder().setKey(RandomNodeClient.bytes(key)))));
         }
-        TxnResponse response = client.kv(Caller.DEADLINE)
+        TxnResponse response = client.kv(RandomNodeClient.DEADLINE)
                 .txn(TxnRequest.newBuilder().setTxn(txn).build());
         Map<String, List<Long>> lists = new LinkedHashMap<>();
         Map<String, Long> revisions = new HashMap<>();

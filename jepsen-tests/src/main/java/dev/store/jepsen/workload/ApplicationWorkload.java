@@ -29,52 +29,52 @@ import java.util.concurrent.atomic.AtomicLong;
  * every fault, including restores. At the end each must converge on the cluster's state, so a silently missed update
  * causes a timeout.
  */
-public final class ApplicationWorkload extends ClientsWorkload {
+public final class ApplicationWorkload extends AbstractWorkload {
     private static final int APPLICATIONS = 4;
     private static final String LOCK = "application";
     private static final Duration LOCK_TTL = Duration.ofSeconds(10);
-    private static final Duration TOLD = Duration.ofSeconds(90);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(90);
 
-    private final StableEndpoints fronts;
-    private final List<Application> applications = new ArrayList<>();
+    private final StableEndpoints endpoints;
+    private final List<SimulatedApplication> applications = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger ports = new AtomicInteger(1_000);
     /** The port that each application registered last. */
     private final TreeMap<String, Integer> registered = new TreeMap<>();
 
-    private final Clients owners = new Clients();
-    private final Clients fickle = new Clients();
-    private final Wishes wishes = new Wishes();
+    private final ClientThreads owners = new ClientThreads();
+    private final ClientThreads cancellers = new ClientThreads();
+    private final AbandonedRequests abandonedRequests = new AbandonedRequests();
 
     public ApplicationWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("application", APPLICATIONS, 15));
-        this.fronts = new StableEndpoints(nodes);
+        super(nodes, recorder, random, ClientGroup.of("application", APPLICATIONS, 15));
+        this.endpoints = new StableEndpoints(nodes);
     }
 
     @Override
     public void start() {
         for (int i = 0; i < APPLICATIONS; i++) {
-            applications.add(new Application("app-" + i, fronts.client().build()));
+            applications.add(new SimulatedApplication("app-" + i, endpoints.client().build()));
         }
         super.start();
         AtomicInteger owner = new AtomicInteger();
         owners.start("lock-owner", APPLICATIONS, Duration.ofMillis(20), random, mine -> {
-            Application application = applications.get(owner.getAndIncrement());
-            StoreCalls calls = new StoreCalls(recorder);
+            SimulatedApplication application = applications.get(owner.getAndIncrement());
+            OperationRecorder calls = new OperationRecorder(recorder);
             return () -> own(application, calls, mine);
         });
-        AtomicInteger hesitating = new AtomicInteger();
-        fickle.start("fickle", APPLICATIONS, Duration.ofMillis(100), random, mine -> {
-            Application application = applications.get(hesitating.getAndIncrement());
-            return () -> wishes.turn(application.store(), mine);
+        AtomicInteger nextCanceller = new AtomicInteger();
+        cancellers.start("fickle", APPLICATIONS, Duration.ofMillis(100), random, mine -> {
+            SimulatedApplication application = applications.get(nextCanceller.getAndIncrement());
+            return () -> abandonedRequests.turn(application.store(), mine);
         });
     }
 
     @Override
     Runnable client(Random mine) {
-        Application application = applications.get(next.getAndIncrement());
-        StoreCalls calls = new StoreCalls(recorder);
+        SimulatedApplication application = applications.get(next.getAndIncrement());
+        OperationRecorder calls = new OperationRecorder(recorder);
         return () -> turn(application, calls, mine);
     }
 
@@ -82,48 +82,48 @@ public final class ApplicationWorkload extends ClientsWorkload {
     public void close() {
         super.close();
         owners.close();
-        fickle.close();
+        cancellers.close();
     }
 
     @Override
     public void finish() {
-        StoreCalls calls = new StoreCalls(recorder);
-        for (Application application : applications) {
-            Await.until(TOLD, "the final write by " + application.name(), () -> add(application, calls)
+        OperationRecorder calls = new OperationRecorder(recorder);
+        for (SimulatedApplication application : applications) {
+            Await.until(CONVERGENCE_TIMEOUT, "the final write by " + application.name(), () -> add(application, calls)
                     .isPresent());
-            Await.until(TOLD, "the final publication by " + application.name(), () -> publish(application, calls)
+            Await.until(CONVERGENCE_TIMEOUT, "the final publication by " + application.name(), () -> publish(application, calls)
                     .isPresent());
-            Await.until(TOLD, "the final registration by " + application.name(), () -> register(application, calls));
+            Await.until(CONVERGENCE_TIMEOUT, "the final registration by " + application.name(), () -> register(application, calls));
         }
-        Application asked = applications.get(0);
-        List<Object> elements = Await.value(TOLD, "the final read", () -> read(asked, calls));
-        String content = asked.store().config().get(Application.ENTRY).join().text();
-        for (Application application : applications) {
+        SimulatedApplication asked = applications.get(0);
+        List<Object> elements = Await.value(CONVERGENCE_TIMEOUT, "the final read", () -> read(asked, calls));
+        String content = asked.store().config().get(SimulatedApplication.ENTRY).join().text();
+        for (SimulatedApplication application : applications) {
             String name = application.name();
             // Read the set again on each poll, because a write whose response was lost may still take effect.
-            Await.until(TOLD, elements.size() + " elements at " + name, () -> application
+            Await.until(CONVERGENCE_TIMEOUT, elements.size() + " elements at " + name, () -> application
                     .elements()
                     .equals(elements(asked)));
-            Await.until(TOLD, "configuration " + content + " at " + name, () -> application
+            Await.until(CONVERGENCE_TIMEOUT, "configuration " + content + " at " + name, () -> application
                     .content()
                     .equals(content));
-            Await.until(TOLD, "instances " + registered + " at " + name, () -> application
+            Await.until(CONVERGENCE_TIMEOUT, "instances " + registered + " at " + name, () -> application
                     .instances()
                     .equals(registered));
             calls.note("saw-elements", application.events(), Map.of("snapshots", application.snapshots()));
-            calls.note("saw-versions", application.versions(), Map.of("key", Application.ENTRY));
+            calls.note("saw-versions", application.versions(), Map.of("key", SimulatedApplication.ENTRY));
         }
-        wishes.awaitNothing(applications.stream().map(Application::store).toList(), TOLD);
+        abandonedRequests.awaitReleased(applications.stream().map(SimulatedApplication::store).toList(), CONVERGENCE_TIMEOUT);
     }
 
     @Override
     public void disconnect() {
-        try (fronts) {
-            applications.forEach(Application::close);
+        try (endpoints) {
+            applications.forEach(SimulatedApplication::close);
         }
     }
 
-    private void turn(Application application, StoreCalls calls, Random mine) {
+    private void turn(SimulatedApplication application, OperationRecorder calls, Random mine) {
         int what = mine.nextInt(100);
         if (what < 5) {
             Optional<List<Object>> unused = read(application, calls);
@@ -136,55 +136,55 @@ public final class ApplicationWorkload extends ClientsWorkload {
         }
     }
 
-    private Optional<PutAnswer> add(Application application, StoreCalls calls) {
+    private Optional<PutAnswer> add(SimulatedApplication application, OperationRecorder calls) {
         long element = numbers.incrementAndGet();
         return calls.call(
                 "add",
                 element,
                 Map.of(),
-                () -> application.store().kv().put(Application.PREFIX + element, application.name()),
-                answer -> Caller.Answer.at(element, answer.revision()));
+                () -> application.store().kv().put(SimulatedApplication.PREFIX + element, application.name()),
+                response -> RandomNodeClient.Completion.at(element, response.revision()));
     }
 
-    private Optional<List<Object>> read(Application application, StoreCalls calls) {
+    private Optional<List<Object>> read(SimulatedApplication application, OperationRecorder calls) {
         return calls.call(
                 "read-set",
                 null,
                 Map.of(),
                 () -> CompletableFuture.completedFuture(elements(application)),
-                found -> Caller.Answer.of(found, Map.of()));
+                found -> RandomNodeClient.Completion.of(found, Map.of()));
     }
 
-    private static List<Object> elements(Application application) {
+    private static List<Object> elements(SimulatedApplication application) {
         List<Long> found = new ArrayList<>();
-        try (EntryStream entries = application.store().kv().stream(Keys.prefix(Application.PREFIX))) {
+        try (EntryStream entries = application.store().kv().stream(Keys.prefix(SimulatedApplication.PREFIX))) {
             for (Entry entry : entries) {
-                found.add(Long.parseLong(entry.key().utf8().substring(Application.PREFIX.length())));
+                found.add(Long.parseLong(entry.key().utf8().substring(SimulatedApplication.PREFIX.length())));
             }
         }
         return found.stream().sorted().map(Object.class::cast).toList();
     }
 
-    private Optional<Published> publish(Application application, StoreCalls calls) {
+    private Optional<Published> publish(SimulatedApplication application, OperationRecorder calls) {
         String content = "content " + numbers.incrementAndGet();
         return calls.call(
                 "publish",
                 content,
-                Map.of("key", Application.ENTRY),
-                () -> application.store().config().publish(Draft.of(Application.ENTRY, content)),
-                published -> Caller.Answer.of(
+                Map.of("key", SimulatedApplication.ENTRY),
+                () -> application.store().config().publish(Draft.of(SimulatedApplication.ENTRY, content)),
+                published -> RandomNodeClient.Completion.of(
                         null, Map.of("version", published.first().version(), "revision", published.revision())));
     }
 
     /** Registers a new port. If the outcome is unknown, the next registration settles it. */
-    private boolean register(Application application, StoreCalls calls) {
+    private boolean register(SimulatedApplication application, OperationRecorder calls) {
         int port = ports.incrementAndGet();
         boolean done = calls.call(
                         "register",
                         (long) port,
                         Map.of("key", application.name()),
                         () -> application.register(port),
-                        instance -> Caller.Answer.of(null, Map.of()))
+                        instance -> RandomNodeClient.Completion.of(null, Map.of()))
                 .isPresent();
         synchronized (registered) {
             registered.put(application.name(), port);
@@ -193,7 +193,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
     }
 
     /** Holds the lock for a while, and periodically verifies that it still holds it. */
-    private void own(Application application, StoreCalls calls, Random mine) {
+    private void own(SimulatedApplication application, OperationRecorder calls, Random mine) {
         Map<String, Object> key = Map.of("key", LOCK);
         Optional<HeldLock> granted = calls.call(
                 "lock",
@@ -206,7 +206,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
                                 .value(Bytes.of(application.name()))
                                 .ttl(LOCK_TTL)
                                 .atMost(Duration.ofSeconds(5))),
-                held -> Caller.Answer.of(held.token(), Map.of("token", held.token())));
+                held -> RandomNodeClient.Completion.of(held.token(), Map.of("token", held.token())));
         if (granted.isEmpty()) {
             return;
         }
@@ -219,7 +219,7 @@ public final class ApplicationWorkload extends ClientsWorkload {
                     held.token(),
                     key,
                     () -> application.store().locks().verify(LOCK, held.token()),
-                    holds -> Caller.Answer.of(holds, Map.of()));
+                    holds -> RandomNodeClient.Completion.of(holds, Map.of()));
         }
         if (held.lost().isDone()) {
             calls.note("lost-lock", held.token(), key);
@@ -229,6 +229,6 @@ public final class ApplicationWorkload extends ClientsWorkload {
                 held.token(),
                 key,
                 () -> held.unlock().thenApply(done -> held.token()),
-                token -> Caller.Answer.of(token, Map.of()));
+                token -> RandomNodeClient.Completion.of(token, Map.of()));
     }
 }

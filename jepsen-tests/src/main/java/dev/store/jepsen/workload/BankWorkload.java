@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The {@code bank} workload: transfers between accounts, and reads of all balances at the current and at past
  * revisions.
  */
-public final class BankWorkload extends ClientsWorkload {
+public final class BankWorkload extends AbstractWorkload {
     /** The sum of all balances. */
     public static final long TOTAL = 800;
 
@@ -41,7 +41,7 @@ public final class BankWorkload extends ClientsWorkload {
     private volatile long first;
 
     public BankWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("bank", CLIENTS, 10));
+        super(nodes, recorder, random, ClientGroup.of("bank", CLIENTS, 10));
     }
 
     @Override
@@ -55,7 +55,7 @@ public final class BankWorkload extends ClientsWorkload {
                 "the creation of the accounts",
                 () -> java.util.Optional.of(nodes.get(0)
                         .client()
-                        .kv(Caller.DEADLINE)
+                        .kv(RandomNodeClient.DEADLINE)
                         .txn(TxnRequest.newBuilder().setTxn(txn).build())
                         .getHeader()
                         .getRevision()));
@@ -64,27 +64,27 @@ public final class BankWorkload extends ClientsWorkload {
 
     @Override
     Runnable client(Random mine) {
-        Caller caller = newCaller(mine);
+        RandomNodeClient caller = newCaller(mine);
         return () -> turn(caller, mine);
     }
 
     @Override
     public void finish() {
-        lastReads("bank-read", client -> read(client, 0));
+        finalReads("bank-read", client -> read(client, 0));
     }
 
-    private void turn(Caller caller, Random mine) {
+    private void turn(RandomNodeClient caller, Random mine) {
         int dice = mine.nextInt(100);
         if (dice < 25) {
-            caller.look("bank-read", null, Map.of(), client -> read(client, 0));
+            caller.read("bank-read", null, Map.of(), client -> read(client, 0));
         } else if (dice < 45) {
             long asked = Math.max(first, newest.get() - mine.nextInt(BACK));
-            caller.look("bank-read-at", asked, Map.of(), client -> read(client, asked));
+            caller.read("bank-read-at", asked, Map.of(), client -> read(client, asked));
         } else {
             int from = mine.nextInt(ACCOUNTS);
             int to = (from + 1 + mine.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
             long amount = 1L + mine.nextInt(20);
-            caller.change(
+            caller.write(
                     "transfer",
                     List.of((long) from, (long) to, amount),
                     Map.of(),
@@ -92,7 +92,7 @@ public final class BankWorkload extends ClientsWorkload {
         }
     }
 
-    private Caller.Answer read(NodeClient client, long at) {
+    private RandomNodeClient.Completion read(NodeClient client, long at) {
         ReadConsistency consistency =
                 at == 0 ? ReadConsistency.READ_CONSISTENCY_LINEARIZABLE : ReadConsistency.READ_CONSISTENCY_SERIALIZABLE;
         RangeResponse response = range(client, at, consistency);
@@ -102,14 +102,14 @@ public final class BankWorkload extends ClientsWorkload {
         }
         long revision = response.getHeader().getRevision();
         newest.accumulateAndGet(revision, Math::max);
-        return Caller.Answer.of(balances, Map.of("revision", revision, "at", at == 0 ? revision : at));
+        return RandomNodeClient.Completion.of(balances, Map.of("revision", revision, "at", at == 0 ? revision : at));
     }
 
     private static RangeResponse range(NodeClient client, long at, ReadConsistency consistency) {
         Range.Builder range = Range.newBuilder()
-                .setKeys(KeySelector.newBuilder().setPrefix(Caller.bytes(PREFIX)))
+                .setKeys(KeySelector.newBuilder().setPrefix(RandomNodeClient.bytes(PREFIX)))
                 .setRevision(at);
-        return client.kv(Caller.DEADLINE)
+        return client.kv(RandomNodeClient.DEADLINE)
                 .range(RangeRequest.newBuilder()
                         .setRead(ReadOptions.newBuilder()
                                 .setConsistency(consistency)
@@ -118,18 +118,18 @@ public final class BankWorkload extends ClientsWorkload {
                         .build());
     }
 
-    private static Caller.Answer transfer(NodeClient client, int from, int to, long amount) {
+    private static RandomNodeClient.Completion transfer(NodeClient client, int from, int to, long amount) {
         List<KeyValue> entries = range(client, 0, ReadConsistency.READ_CONSISTENCY_LINEARIZABLE)
                 .getResult()
                 .getEntriesList();
         if (entries.size() != ACCOUNTS) {
-            return Caller.Answer.refused("only " + entries.size() + " accounts");
+            return RandomNodeClient.Completion.rejected("only " + entries.size() + " accounts");
         }
         KeyValue source = entries.get(from);
         KeyValue target = entries.get(to);
         long left = balance(source) - amount;
         if (left < 0) {
-            return Caller.Answer.refused("insufficient funds");
+            return RandomNodeClient.Completion.rejected("insufficient funds");
         }
         Txn txn = Txn.newBuilder()
                 .addCompares(unchanged(source))
@@ -137,11 +137,11 @@ public final class BankWorkload extends ClientsWorkload {
                 .addThen(TxnOp.newBuilder().setPut(put(from, left)))
                 .addThen(TxnOp.newBuilder().setPut(put(to, balance(target) + amount)))
                 .build();
-        TxnResponse response = client.kv(Caller.DEADLINE)
+        TxnResponse response = client.kv(RandomNodeClient.DEADLINE)
                 .txn(TxnRequest.newBuilder().setTxn(txn).build());
         return response.getResult().getSucceeded()
-                ? Caller.Answer.at(null, response.getHeader().getRevision())
-                : Caller.Answer.refused("conflict with a concurrent write");
+                ? RandomNodeClient.Completion.at(null, response.getHeader().getRevision())
+                : RandomNodeClient.Completion.rejected("conflict with a concurrent write");
     }
 
     private static Compare unchanged(KeyValue entry) {
@@ -158,8 +158,8 @@ public final class BankWorkload extends ClientsWorkload {
     private static Put put(int account, long balance) {
         return PutRequest.newBuilder()
                 .getPutBuilder()
-                .setKey(Caller.bytes(PREFIX + account))
-                .setValue(Caller.bytes(Long.toString(balance)))
+                .setKey(RandomNodeClient.bytes(PREFIX + account))
+                .setValue(RandomNodeClient.bytes(Long.toString(balance)))
                 .build();
     }
 }

@@ -20,27 +20,27 @@ import java.util.function.UnaryOperator;
  * The {@code config} workload: publications and rollbacks of a few entries, some of them cancelled, and subscribers
  * that stay subscribed through all faults.
  */
-public final class ConfigWorkload extends ClientsWorkload {
+public final class ConfigWorkload extends AbstractWorkload {
     private static final int ENTRIES = 3;
     private static final int CLIENTS = 5;
     private static final int SUBSCRIBERS = 6;
 
-    private final StableEndpoints fronts;
+    private final StableEndpoints endpoints;
     private final List<StoreClient> stores = new ArrayList<>();
-    private final List<ConfigFollower> followers = new ArrayList<>();
+    private final List<RecordingSubscriber> subscribers = new ArrayList<>();
     private final AtomicLong contents = new AtomicLong();
     private final AtomicLong[] newest = new AtomicLong[ENTRIES];
 
     public ConfigWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("config", CLIENTS, 15));
-        this.fronts = new StableEndpoints(nodes);
+        super(nodes, recorder, random, ClientGroup.of("config", CLIENTS, 15));
+        this.endpoints = new StableEndpoints(nodes);
         for (int i = 0; i < ENTRIES; i++) {
             newest[i] = new AtomicLong();
         }
     }
 
     private StoreClient store() {
-        StoreClient store = fronts.client().build();
+        StoreClient store = endpoints.client().build();
         stores.add(store);
         return store;
     }
@@ -48,7 +48,7 @@ public final class ConfigWorkload extends ClientsWorkload {
     @Override
     public void start() {
         for (int i = 0; i < SUBSCRIBERS; i++) {
-            followers.add(new ConfigFollower(store(), name(i % ENTRIES)));
+            subscribers.add(new RecordingSubscriber(store(), name(i % ENTRIES)));
         }
         super.start();
     }
@@ -56,13 +56,13 @@ public final class ConfigWorkload extends ClientsWorkload {
     @Override
     Runnable client(Random mine) {
         StoreClient store = store();
-        StoreCalls calls = new StoreCalls(recorder);
+        OperationRecorder calls = new OperationRecorder(recorder);
         return () -> turn(store, calls, mine);
     }
 
     @Override
     public void finish() {
-        StoreCalls calls = new StoreCalls(recorder);
+        OperationRecorder calls = new OperationRecorder(recorder);
         // Publish once more, so that no cancelled request can take effect afterwards.
         for (int entry = 0; entry < ENTRIES; entry++) {
             int last = entry;
@@ -71,60 +71,60 @@ public final class ConfigWorkload extends ClientsWorkload {
                             .isPresent());
         }
         for (int i = 0; i < SUBSCRIBERS; i++) {
-            ConfigFollower follower = followers.get(i);
+            RecordingSubscriber subscriber = subscribers.get(i);
             long wanted = newest[i % ENTRIES].get();
             Await.until(
-                    Await.TIMEOUT, "version " + wanted + " at subscriber " + i, () -> follower.version() >= wanted);
-            follower.close();
+                    Await.TIMEOUT, "version " + wanted + " at subscriber " + i, () -> subscriber.version() >= wanted);
+            subscriber.close();
             calls.note(
                     "subscription",
-                    follower.seen(),
-                    Map.of("key", name(i % ENTRIES), "interruptions", follower.interruptions()));
+                    subscriber.seen(),
+                    Map.of("key", name(i % ENTRIES), "interruptions", subscriber.interruptions()));
         }
     }
 
     @Override
     public void disconnect() {
-        try (fronts) {
+        try (endpoints) {
             stores.forEach(StoreClient::close);
         }
     }
 
-    private void turn(StoreClient store, StoreCalls calls, Random mine) {
+    private void turn(StoreClient store, OperationRecorder calls, Random mine) {
         int entry = mine.nextInt(ENTRIES);
         long known = newest[entry].get();
-        UnaryOperator<CompletableFuture<Published>> perhaps = asked -> Fickle.perhaps(8, asked, mine);
+        UnaryOperator<CompletableFuture<Published>> maybeAbandon = asked -> Cancellations.maybeAbandon(8, asked, mine);
         if (known > 2 && mine.nextInt(5) == 0) {
             long back = Math.max(1, known - mine.nextInt(5) - 1);
             Optional<Published> unused = calls.call(
                     "roll-back",
                     back,
                     Map.of("key", name(entry)),
-                    () -> perhaps.apply(store.config().rollback(name(entry), back, "")),
-                    published -> answer(entry, published));
+                    () -> maybeAbandon.apply(store.config().rollback(name(entry), back, "")),
+                    published -> response(entry, published));
         } else {
-            Optional<Published> unused = publish(store, calls, entry, perhaps);
+            Optional<Published> unused = publish(store, calls, entry, maybeAbandon);
         }
     }
 
     private Optional<Published> publish(
-            StoreClient store, StoreCalls calls, int entry, UnaryOperator<CompletableFuture<Published>> perhaps) {
+            StoreClient store, OperationRecorder calls, int entry, UnaryOperator<CompletableFuture<Published>> maybeAbandon) {
         String content = "content " + contents.incrementAndGet();
         return calls.call(
                 "publish",
                 content,
                 Map.of("key", name(entry)),
-                () -> perhaps.apply(store.config().publish(Draft.of(name(entry), content))),
-                published -> answer(entry, published));
+                () -> maybeAbandon.apply(store.config().publish(Draft.of(name(entry), content))),
+                published -> response(entry, published));
     }
 
-    private Caller.Answer answer(int entry, Published published) {
+    private RandomNodeClient.Completion response(int entry, Published published) {
         if (!published.first().changed()) {
-            return Caller.Answer.refused("content unchanged");
+            return RandomNodeClient.Completion.rejected("content unchanged");
         }
         long version = published.first().version();
         newest[entry].accumulateAndGet(version, Math::max);
-        return Caller.Answer.of(null, Map.of("version", version, "revision", published.revision()));
+        return RandomNodeClient.Completion.of(null, Map.of("version", version, "revision", published.revision()));
     }
 
     private static String name(int entry) {

@@ -24,20 +24,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * The {@code election} workload: candidates campaign through the Java client, and either lead briefly and resign, or
  * cancel first. Observers record the sequence of leaders.
  */
-public final class ElectionWorkload extends ClientsWorkload {
+public final class ElectionWorkload extends AbstractWorkload {
     private static final String NAME = "election/leader";
     private static final int CLIENTS = 5;
     private static final int OBSERVERS = 3;
 
-    private final StableEndpoints fronts;
+    private final StableEndpoints endpoints;
     private final List<StoreClient> stores = new ArrayList<>();
     private final List<Observation> observations = new ArrayList<>();
     private final List<List<Object>> seen = new ArrayList<>();
     private final AtomicLong terms = new AtomicLong();
 
     public ElectionWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("election", CLIENTS, 5));
-        this.fronts = new StableEndpoints(nodes);
+        super(nodes, recorder, random, ClientGroup.of("election", CLIENTS, 5));
+        this.endpoints = new StableEndpoints(nodes);
     }
 
     @Override
@@ -93,7 +93,7 @@ public final class ElectionWorkload extends ClientsWorkload {
 
     @Override
     public void disconnect() {
-        try (fronts) {
+        try (endpoints) {
             stores.forEach(StoreClient::close);
         }
     }
@@ -137,7 +137,7 @@ public final class ElectionWorkload extends ClientsWorkload {
     }
 
     private StoreClient store() {
-        StoreClient store = fronts.client().timeout(Duration.ofSeconds(5)).build();
+        StoreClient store = endpoints.client().timeout(Duration.ofSeconds(5)).build();
         synchronized (stores) {
             stores.add(store);
         }

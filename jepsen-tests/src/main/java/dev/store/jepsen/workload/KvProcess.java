@@ -122,7 +122,7 @@ public final class KvProcess {
     }
 
     /** Sends the last operation of {@link #once} again, like a client that missed the response. */
-    public Optional<Long> again(Node node, String key, String value) {
+    public Optional<Long> resendLast(Node node, String key, String value) {
         OperationId operation = OperationId.newBuilder()
                 .setClientId(clientId)
                 .setSequence(sequence)

@@ -147,15 +147,15 @@ public final class LeaseProcess {
      */
     public Optional<Long> keepAlive(Node node, Duration limit) {
         worker.invoke("lease-keepalive", null, Map.of("key", name, "node", node.name()));
-        CompletableFuture<Long> answer = new CompletableFuture<>();
+        CompletableFuture<Long> response = new CompletableFuture<>();
         try {
             StreamObserver<LeaseKeepAliveRequest> stream = node.client()
                     .leaseStreams()
                     .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
-                    .keepAlive(new FirstAnswer(answer));
+                    .keepAlive(new FirstAnswer(response));
             stream.onNext(
                     LeaseKeepAliveRequest.newBuilder().addLeaseIds(leaseId).build());
-            long ttl = answer.get(limit.toMillis() + 1_000, TimeUnit.MILLISECONDS);
+            long ttl = response.get(limit.toMillis() + 1_000, TimeUnit.MILLISECONDS);
             stream.onCompleted();
             worker.ok(ttl, Map.of("node", node.name()));
             return Optional.of(ttl);
@@ -194,20 +194,20 @@ public final class LeaseProcess {
         observer.ok(null, Map.of("node", node.name()));
     }
 
-    private record FirstAnswer(CompletableFuture<Long> answer) implements StreamObserver<LeaseKeepAliveResponse> {
+    private record FirstAnswer(CompletableFuture<Long> reply) implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
-            answer.complete(response.getResults(0).getTtlMs());
+            reply.complete(response.getResults(0).getTtlMs());
         }
 
         @Override
         public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
+            reply.completeExceptionally(failure);
         }
 
         @Override
         public void onCompleted() {
-            answer.completeExceptionally(
+            reply.completeExceptionally(
                     io.grpc.Status.UNAVAILABLE.withDescription("stream closed").asRuntimeException());
         }
     }

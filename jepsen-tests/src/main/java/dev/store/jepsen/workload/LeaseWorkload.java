@@ -9,14 +9,14 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The {@code lease} workload: clients keep leases alive for a while, and then wait for them to expire. */
-public final class LeaseWorkload extends ClientsWorkload {
+public final class LeaseWorkload extends AbstractWorkload {
     private static final int CLIENTS = 16;
     private static final Duration KEEPALIVE = Duration.ofSeconds(2);
 
     private final AtomicLong numbers = new AtomicLong();
 
     public LeaseWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("lease", CLIENTS, 20));
+        super(nodes, recorder, random, ClientGroup.of("lease", CLIENTS, 20));
     }
 
     @Override

@@ -26,9 +26,9 @@ final class LockOwner implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofMillis(2_500);
 
-    private final StableEndpoints fronts;
+    private final StableEndpoints endpoints;
     private final HistoryRecorder recorder;
-    private final StoreCalls calls;
+    private final OperationRecorder calls;
     private final Random mine;
     private final Map<String, FencedResource> resources;
     private volatile StoreClient store;
@@ -40,13 +40,13 @@ final class LockOwner implements AutoCloseable {
      *
      * @param resources the external resource that each lock protects
      */
-    LockOwner(StableEndpoints fronts, HistoryRecorder recorder, Random mine, Map<String, FencedResource> resources) {
-        this.fronts = fronts;
+    LockOwner(StableEndpoints endpoints, HistoryRecorder recorder, Random mine, Map<String, FencedResource> resources) {
+        this.endpoints = endpoints;
         this.recorder = recorder;
-        this.calls = new StoreCalls(recorder);
+        this.calls = new OperationRecorder(recorder);
         this.mine = mine;
         this.resources = resources;
-        this.store = fronts.client().build();
+        this.store = endpoints.client().build();
     }
 
     StoreClient store() {
@@ -69,7 +69,7 @@ final class LockOwner implements AutoCloseable {
                 "lock",
                 null,
                 key,
-                () -> Fickle.perhaps(4, store.locks().lock(spec.ttl(TTL).atMost(WAIT)), mine),
+                () -> Cancellations.maybeAbandon(4, store.locks().lock(spec.ttl(TTL).atMost(WAIT)), mine),
                 this::granted);
         if (granted.isEmpty()) {
             return;
@@ -95,7 +95,7 @@ final class LockOwner implements AutoCloseable {
                     held.token(),
                     key,
                     () -> held.unlock().thenApply(done -> held.token()),
-                    token -> Caller.Answer.of(null, Map.of()));
+                    token -> RandomNodeClient.Completion.of(null, Map.of()));
         }
     }
 
@@ -107,10 +107,10 @@ final class LockOwner implements AutoCloseable {
         // The checker takes the client's last revision as that of the grant, so this client must make no other call
         // meanwhile.
         replaceClient();
-        Fickle.answer(store.locks().lock(LockSpec.shared("fickle/kept").ttl(TTL)))
+        Cancellations.resultOf(store.locks().lock(LockSpec.shared("fickle/kept").ttl(TTL)))
                 .ifPresent(kept -> mark(name, kept.leaseId()));
         if (marked != 0) {
-            try (StoreClient revoker = fronts.client().build()) {
+            try (StoreClient revoker = endpoints.client().build()) {
                 calls.call("lock", null, Map.of("key", name), () -> lockAndRevoke(spec, revoker), this::granted)
                         .ifPresent(this::lost);
             }
@@ -127,21 +127,21 @@ final class LockOwner implements AutoCloseable {
 
     private void replaceClient() {
         store.close();
-        store = fronts.client().build();
+        store = endpoints.client().build();
         marked = 0;
     }
 
-    private Caller.Answer granted(HeldLock held) {
+    private RandomNodeClient.Completion granted(HeldLock held) {
         // No other thread uses this client, so its last revision is the revision of the grant.
         Map<String, Object> facts = new HashMap<>(Map.of("token", held.token(), "revision", store.lastRevision()));
         if (held.leaseId() == marked) {
             facts.put("mark", markOf(held.name(), marked));
         }
-        return Caller.Answer.of(held.token(), facts);
+        return RandomNodeClient.Completion.of(held.token(), facts);
     }
 
     private void lost(HeldLock held) {
-        new StoreCalls(recorder).note("lost-lock", held.token(), Map.of("key", held.name()));
+        new OperationRecorder(recorder).note("lost-lock", held.token(), Map.of("key", held.name()));
     }
 
     /** The key has the workload's prefix, because the timeline contains no other keys. */
@@ -157,7 +157,7 @@ final class LockOwner implements AutoCloseable {
                             Map.of("key", name),
                             () -> store.kv()
                                     .put(Op.put(markOf(name, lease), "owned").lease(lease)),
-                            answer -> Caller.Answer.at(null, answer.revision()))
+                            response -> RandomNodeClient.Completion.at(null, response.revision()))
                     .isPresent();
             marked = done ? lease : 0;
         }
@@ -173,8 +173,8 @@ final class LockOwner implements AutoCloseable {
                         null,
                         Map.of("key", counter),
                         () -> store.kv().get(counter),
-                        answer -> Caller.Answer.at(null, answer.revision()))
-                .map(answer -> answer.utf8()
+                        response -> RandomNodeClient.Completion.at(null, response.revision()))
+                .map(response -> response.utf8()
                         .map(value -> Long.parseLong(value.substring(value.indexOf(':') + 1)))
                         .orElse(0L));
         long outside = resource.read(held.token());
@@ -186,7 +186,7 @@ final class LockOwner implements AutoCloseable {
                     List.of(held.token(), seen + 1),
                     Map.of("key", counter),
                     () -> store.kv().put(Op.put(Bytes.of(counter), value).requireLock(name, held.token())),
-                    answer -> Caller.Answer.at(null, answer.revision()));
+                    response -> RandomNodeClient.Completion.at(null, response.revision()));
         });
         if (outside >= 0) {
             var unused = calls.call(
@@ -197,7 +197,7 @@ final class LockOwner implements AutoCloseable {
                             ? CompletableFuture.completedFuture(held)
                             : CompletableFuture.failedFuture(
                                     new StoreException(ErrorCode.LOCK_NOT_HELD, "stale fencing token")),
-                    done -> Caller.Answer.of(null, Map.of()));
+                    done -> RandomNodeClient.Completion.of(null, Map.of()));
         }
     }
 }

@@ -16,29 +16,29 @@ import java.util.stream.IntStream;
  * The {@code lock} and {@code semaphore} workloads: applications lock, work and unlock, and sometimes cancel or die.
  * Fencing tokens guard a counter in Store and an external one. At the end, no lock may have a holder or a waiter.
  */
-public final class LockWorkload extends ClientsWorkload {
+public final class LockWorkload extends AbstractWorkload {
     private static final int CLIENTS = 8;
     private static final int LOCKS = 2;
 
     private final int permits;
     private final List<String> names;
-    private final StableEndpoints fronts;
+    private final StableEndpoints endpoints;
     private final List<LockOwner> owners = new ArrayList<>();
     private final Map<String, FencedResource> resources = new ConcurrentHashMap<>();
 
     /** Creates the workload for locks with this maximum number of concurrent holders. */
     public LockWorkload(List<Node> nodes, HistoryRecorder recorder, Random random, int permits) {
-        super(nodes, recorder, random, Crowd.of("lock", CLIENTS, 5));
+        super(nodes, recorder, random, ClientGroup.of("lock", CLIENTS, 5));
         this.permits = permits;
         this.names = permits == 1
                 ? IntStream.range(0, LOCKS).mapToObj(number -> "lock/" + number).toList()
                 : List.of("semaphore/0");
-        this.fronts = new StableEndpoints(nodes);
+        this.endpoints = new StableEndpoints(nodes);
     }
 
     @Override
     Runnable client(Random mine) {
-        LockOwner owner = new LockOwner(fronts, recorder, mine, resources);
+        LockOwner owner = new LockOwner(endpoints, recorder, mine, resources);
         owners.add(owner);
         return () -> {
             String name = names.get(mine.nextInt(names.size()));
@@ -48,12 +48,12 @@ public final class LockWorkload extends ClientsWorkload {
 
     @Override
     public void finish() {
-        Fickle.awaitNobody(owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.TIMEOUT);
+        Cancellations.awaitLocksFree(owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.TIMEOUT);
     }
 
     @Override
     public void disconnect() {
-        try (fronts) {
+        try (endpoints) {
             owners.forEach(LockOwner::close);
         }
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The {@code once} workload: writes that are retried with the same operation id at different nodes, sometimes even
  * after they were acknowledged.
  */
-public final class OnceWorkload extends ClientsWorkload {
+public final class OnceWorkload extends AbstractWorkload {
     private static final int CLIENTS = 6;
     private static final int ATTEMPTS = 6;
     private static final Duration DEADLINE = Duration.ofMillis(800);
@@ -21,7 +21,7 @@ public final class OnceWorkload extends ClientsWorkload {
     private final AtomicLong values = new AtomicLong();
 
     public OnceWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("once", CLIENTS, 15));
+        super(nodes, recorder, random, ClientGroup.of("once", CLIENTS, 15));
     }
 
     @Override
@@ -34,7 +34,7 @@ public final class OnceWorkload extends ClientsWorkload {
             Collections.shuffle(order, mine);
             boolean acknowledged = process.once(order, key, value, ATTEMPTS).isPresent();
             if (acknowledged && mine.nextInt(3) == 0) {
-                process.again(order.get(0), key, value);
+                process.resendLast(order.get(0), key, value);
             }
         };
     }

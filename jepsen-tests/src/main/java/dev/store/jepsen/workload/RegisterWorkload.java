@@ -11,11 +11,11 @@ public final class RegisterWorkload implements Workload {
     private static final int KEYS = 8;
     private static final int CLIENTS = 6;
 
-    private final RegisterTraffic traffic;
+    private final RegisterClients traffic;
     private final Random random;
 
     public RegisterWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        this.traffic = new RegisterTraffic(nodes, recorder, "register/", KEYS);
+        this.traffic = new RegisterClients(nodes, recorder, "register/", KEYS);
         this.random = random;
     }
 

@@ -30,12 +30,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The history records each instance as a lease, with its registration, last heartbeat and expiry. Other
  * registrations are cancelled while in flight, and must not leave an instance behind.
  */
-public final class RegistryWorkload extends ClientsWorkload {
+public final class RegistryWorkload extends AbstractWorkload {
     private static final int CLIENTS = 16;
     private static final int STORES = 4;
-    private static final String GIVEN_UP = "given-up";
+    private static final String CANCELLED_SERVICE = "given-up";
 
-    private final StableEndpoints fronts;
+    private final StableEndpoints endpoints;
     private final StoreClient[] stores = new StoreClient[STORES];
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<RegisteredInstance> unwanted = new ConcurrentLinkedQueue<>();
@@ -43,20 +43,20 @@ public final class RegistryWorkload extends ClientsWorkload {
     private final Map<String, String> endings = new ConcurrentHashMap<>();
 
     public RegistryWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("registry", CLIENTS, 20));
-        this.fronts = new StableEndpoints(nodes);
+        super(nodes, recorder, random, ClientGroup.of("registry", CLIENTS, 20));
+        this.endpoints = new StableEndpoints(nodes);
         for (int i = 0; i < STORES; i++) {
-            stores[i] = fronts.client().build();
+            stores[i] = endpoints.client().build();
         }
     }
 
     @Override
     Runnable client(Random mine) {
-        StoreCalls calls = new StoreCalls(recorder);
+        OperationRecorder calls = new OperationRecorder(recorder);
         HistoryRecorder.Worker observer = recorder.worker();
         return () -> {
             if (mine.nextInt(4) == 0) {
-                hesitate(store(mine), mine);
+                registerAndCancel(store(mine), mine);
             } else {
                 live(calls, observer, mine);
             }
@@ -67,7 +67,7 @@ public final class RegistryWorkload extends ClientsWorkload {
         return stores[mine.nextInt(STORES)];
     }
 
-    private void live(StoreCalls calls, HistoryRecorder.Worker observer, Random mine) {
+    private void live(OperationRecorder calls, HistoryRecorder.Worker observer, Random mine) {
         StoreClient store = store(mine);
         String id = "i" + numbers.incrementAndGet();
         long ttl = 1_500L + mine.nextInt(2_000);
@@ -94,7 +94,7 @@ public final class RegistryWorkload extends ClientsWorkload {
         Await.until(Await.TIMEOUT, "the expiry of instance " + id, () -> !passes(store(mine), service));
         observer.ok(null, Map.of());
         Optional<Boolean> unused =
-                calls.call("deregister", null, Map.of(), last::deregister, found -> Caller.Answer.of(found, Map.of()));
+                calls.call("deregister", null, Map.of(), last::deregister, found -> RandomNodeClient.Completion.of(found, Map.of()));
     }
 
     private static Optional<RegisteredInstance> register(
@@ -102,28 +102,28 @@ public final class RegistryWorkload extends ClientsWorkload {
             StoreClient store,
             Registration registration,
             long ttl,
-            StoreCalls calls,
+            OperationRecorder calls,
             Map<String, Object> facts) {
         return calls.call(
-                f, ttl, facts, () -> store.services().register(registration), done -> Caller.Answer.of(ttl, Map.of()));
+                f, ttl, facts, () -> store.services().register(registration), done -> RandomNodeClient.Completion.of(ttl, Map.of()));
     }
 
     private static boolean passes(StoreClient store, String service) {
-        return Fickle.answer(store.services()
+        return Cancellations.resultOf(store.services()
                         .resolve(ServiceQuery.of(service).every().linearizable()))
                 .map(state -> state.instances().stream().anyMatch(instance -> instance.health() == Health.PASSING))
                 .orElse(true);
     }
 
     /** Registers an instance and cancels the request. The instance is persistent, so a leak would never expire. */
-    private void hesitate(StoreClient store, Random mine) {
+    private void registerAndCancel(StoreClient store, Random mine) {
         String id = "g" + numbers.incrementAndGet();
         Registration registration =
-                Registration.of(GIVEN_UP, "machine", id).address("10.0.0.1").persistent();
+                Registration.of(CANCELLED_SERVICE, "machine", id).address("10.0.0.1").persistent();
         CompletableFuture<RegisteredInstance> asked =
-                Fickle.perhaps(1, store.services().register(registration), mine);
+                Cancellations.maybeAbandon(1, store.services().register(registration), mine);
         // Registrations that completed before the cancellation are deregistered at the end.
-        Fickle.answer(asked).ifPresent(unwanted::add);
+        Cancellations.resultOf(asked).ifPresent(unwanted::add);
         Throwable failure = asked.handle((done, thrown) -> thrown).join();
         endings.put(id, failure == null ? "succeeded" : failure.toString());
         if (failure instanceof StoreException told && told.code().outcome() == ErrorCode.Outcome.UNKNOWN) {
@@ -134,9 +134,9 @@ public final class RegistryWorkload extends ClientsWorkload {
 
     /** The remaining instances, each with the outcome of its registration request. Empty if the query fails. */
     private Optional<List<String>> left() {
-        return Fickle.answer(stores[0]
+        return Cancellations.resultOf(stores[0]
                         .services()
-                        .resolve(ServiceQuery.of(GIVEN_UP).every().linearizable()))
+                        .resolve(ServiceQuery.of(CANCELLED_SERVICE).every().linearizable()))
                 .map(state -> state.instances().stream()
                         .map(instance -> instance.id() + ": " + endings.get(instance.id()))
                         .toList());
@@ -145,14 +145,14 @@ public final class RegistryWorkload extends ClientsWorkload {
     @Override
     public void finish() {
         for (RegisteredInstance instance : unwanted) {
-            Await.until(Await.TIMEOUT, "a response to a deregistration", () -> Fickle.answer(instance.deregister())
+            Await.until(Await.TIMEOUT, "a response to a deregistration", () -> Cancellations.resultOf(instance.deregister())
                     .isPresent());
         }
         for (String id : doubtful) {
             Await.value(
                     Await.TIMEOUT,
                     "a response to a deregistration",
-                    () -> Fickle.answer(stores[0].services().deregister(GIVEN_UP, "machine", id)));
+                    () -> Cancellations.resultOf(stores[0].services().deregister(CANCELLED_SERVICE, "machine", id)));
         }
         try {
             Await.until(
@@ -169,7 +169,7 @@ public final class RegistryWorkload extends ClientsWorkload {
 
     @Override
     public void disconnect() {
-        try (fronts) {
+        try (endpoints) {
             for (StoreClient store : stores) {
                 store.close();
             }

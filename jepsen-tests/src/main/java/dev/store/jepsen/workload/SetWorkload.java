@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The {@code set} workload: adds unique elements, one key each, and reads the whole set. */
-public final class SetWorkload extends ClientsWorkload {
+public final class SetWorkload extends AbstractWorkload {
     private static final String PREFIX = "set/";
     private static final int CLIENTS = 5;
     private static final int READ_PERCENT = 8;
@@ -27,36 +27,36 @@ public final class SetWorkload extends ClientsWorkload {
     private final AtomicLong elements = new AtomicLong();
 
     public SetWorkload(List<Node> nodes, HistoryRecorder recorder, Random random) {
-        super(nodes, recorder, random, Crowd.of("set", CLIENTS, 15));
+        super(nodes, recorder, random, ClientGroup.of("set", CLIENTS, 15));
     }
 
     @Override
     Runnable client(Random mine) {
-        Caller caller = newCaller(mine);
+        RandomNodeClient caller = newCaller(mine);
         return () -> turn(caller, mine);
     }
 
     @Override
     public void finish() {
-        lastReads("read-set", SetWorkload::read);
+        finalReads("read-set", SetWorkload::read);
     }
 
-    private void turn(Caller caller, Random mine) {
+    private void turn(RandomNodeClient caller, Random mine) {
         if (mine.nextInt(100) < READ_PERCENT) {
-            caller.look("read-set", null, Map.of(), SetWorkload::read);
+            caller.read("read-set", null, Map.of(), SetWorkload::read);
             return;
         }
         long element = elements.incrementAndGet();
         Put put = Put.newBuilder()
-                .setKey(Caller.bytes(PREFIX + element))
-                .setValue(Caller.bytes(Shim.marker(element)))
+                .setKey(RandomNodeClient.bytes(PREFIX + element))
+                .setValue(RandomNodeClient.bytes(Shim.marker(element)))
                 .build();
-        caller.change("add", element, Map.of(), client -> {
-            long revision = client.kv(Caller.DEADLINE)
+        caller.write("add", element, Map.of(), client -> {
+            long revision = client.kv(RandomNodeClient.DEADLINE)
                     .put(PutRequest.newBuilder().setPut(put).build())
                     .getHeader()
                     .getRevision();
-            return Caller.Answer.of(element, facts(element, revision));
+            return RandomNodeClient.Completion.of(element, facts(element, revision));
         });
     }
 
@@ -75,20 +75,20 @@ public final class SetWorkload extends ClientsWorkload {
                 nodes.size());
     }
 
-    private static Caller.Answer read(NodeClient client) {
+    private static RandomNodeClient.Completion read(NodeClient client) {
         Range range = Range.newBuilder()
-                .setKeys(KeySelector.newBuilder().setPrefix(Caller.bytes(PREFIX)))
+                .setKeys(KeySelector.newBuilder().setPrefix(RandomNodeClient.bytes(PREFIX)))
                 .setKeysOnly(true)
                 .build();
-        RangeResponse response = client.kv(Caller.DEADLINE)
+        RangeResponse response = client.kv(RandomNodeClient.DEADLINE)
                 .range(RangeRequest.newBuilder().setRange(range).build());
         if (response.getResult().getMore()) {
-            return Caller.Answer.refused("the set does not fit in one page");
+            return RandomNodeClient.Completion.rejected("the set does not fit in one page");
         }
         List<Object> found = new ArrayList<>();
         for (KeyValue entry : response.getResult().getEntriesList()) {
             found.add(Long.parseLong(entry.getKey().toStringUtf8().substring(PREFIX.length())));
         }
-        return Caller.Answer.at(found, response.getHeader().getRevision());
+        return RandomNodeClient.Completion.at(found, response.getHeader().getRevision());
     }
 }

@@ -43,7 +43,7 @@ public final class WatchProcess implements AutoCloseable {
     private final String name;
     private final String prefix;
     private final Supplier<Node> where;
-    private final List<WatchMessage> sightings = new ArrayList<>();
+    private final List<WatchMessage> messages = new ArrayList<>();
     private @Nullable StreamObserver<WatchRequest> requests;
     private volatile Duration stall = Duration.ZERO;
     private @Nullable String ended;
@@ -52,7 +52,7 @@ public final class WatchProcess implements AutoCloseable {
     private int connections;
     private boolean closed;
     /** The most recent connection events, for the error message if the watcher does not catch up. */
-    private final ArrayDeque<String> lately = new ArrayDeque<>();
+    private final ArrayDeque<String> recentEvents = new ArrayDeque<>();
 
     /**
      * Starts the watcher.
@@ -81,14 +81,14 @@ public final class WatchProcess implements AutoCloseable {
     }
 
     /** The messages received so far. */
-    public synchronized List<WatchMessage> sightings() {
-        return List.copyOf(sightings);
+    public synchronized List<WatchMessage> messages() {
+        return List.copyOf(messages);
     }
 
     /** The changes received so far, in order of arrival. */
     public synchronized List<Change> changes() {
         List<Change> changes = new ArrayList<>();
-        for (WatchMessage sighting : sightings) {
+        for (WatchMessage sighting : messages) {
             if (sighting instanceof WatchMessage.Events events) {
                 changes.addAll(events.changes());
             }
@@ -126,7 +126,7 @@ public final class WatchProcess implements AutoCloseable {
     /** Writes the received messages to a history, with the revision that the watcher must have reached. */
     public void record(HistoryRecorder.Worker worker, long until) {
         worker.invoke("watched", name, Map.of("key", prefix));
-        worker.ok(HistoryValues.write(sightings()), Map.of("until", until, "connections", (long) connections()));
+        worker.ok(HistoryValues.write(messages()), Map.of("until", until, "connections", (long) connections()));
     }
 
     /**
@@ -140,7 +140,7 @@ public final class WatchProcess implements AutoCloseable {
                     if (ended != null) {
                         throw new HarnessException("watcher " + name + " was cancelled by the server: " + ended);
                     }
-                    return seen >= revision && !sightings.isEmpty();
+                    return seen >= revision && !messages.isEmpty();
                 }
             });
         } catch (HarnessException e) {
@@ -159,14 +159,14 @@ public final class WatchProcess implements AutoCloseable {
 
     @Override
     public synchronized String toString() {
-        return name + " has seen up to " + seen + " over " + connections + " connections; recent events: " + lately;
+        return name + " has seen up to " + seen + " over " + connections + " connections; recent events: " + recentEvents;
     }
 
     private synchronized void note(String what) {
-        if (lately.size() == REMEMBERED) {
-            lately.removeFirst();
+        if (recentEvents.size() == REMEMBERED) {
+            recentEvents.removeFirst();
         }
-        lately.add(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + what);
+        recentEvents.add(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + what);
     }
 
     /** Reads all changes under a prefix from the MVCC history of one node. */
@@ -218,13 +218,13 @@ public final class WatchProcess implements AutoCloseable {
         if (response.hasCanceled() && response.getCanceled().getCompactRevision() > 0) {
             next = response.getCanceled().getCompactRevision();
             seen = Math.max(seen, next - 1);
-            sightings.add(new WatchMessage.Compacted(next));
+            messages.add(new WatchMessage.Compacted(next));
         } else if (response.hasCanceled()) {
             canceled(response.getCanceled());
         } else if (response.hasCreated()) {
-            sightings.add(new WatchMessage.Created(response.getCreated().getStartRevision()));
+            messages.add(new WatchMessage.Created(response.getCreated().getStartRevision()));
         } else if (response.getProgress()) {
-            sightings.add(new WatchMessage.Progress(response.getRevision()));
+            messages.add(new WatchMessage.Progress(response.getRevision()));
         } else if (response.getEventsCount() > 0) {
             List<Change> changes = new ArrayList<>();
             for (Event event : response.getEventsList()) {
@@ -234,7 +234,7 @@ public final class WatchProcess implements AutoCloseable {
                         event.getEntry().getKey().toStringUtf8(),
                         put ? event.getEntry().getValue().toStringUtf8() : null));
             }
-            sightings.add(new WatchMessage.Events(changes, response.getFragment()));
+            messages.add(new WatchMessage.Events(changes, response.getFragment()));
         }
         if ((response.getProgress() || response.getEventsCount() > 0) && !response.getFragment()) {
             seen = Math.max(seen, response.getRevision());

@@ -25,8 +25,8 @@ public final class WatchWorkload implements Workload {
     private final HistoryRecorder recorder;
     private final Random random;
     private final Supplier<Long> revision;
-    private final RegisterTraffic traffic;
-    private final Clients disturbers = new Clients();
+    private final RegisterClients traffic;
+    private final ClientThreads disturbers = new ClientThreads();
     private final List<WatchProcess> watchers = new ArrayList<>();
 
     /**
@@ -39,7 +39,7 @@ public final class WatchWorkload implements Workload {
         this.recorder = recorder;
         this.random = random;
         this.revision = revision;
-        this.traffic = new RegisterTraffic(nodes, recorder, PREFIX, KEYS);
+        this.traffic = new RegisterClients(nodes, recorder, PREFIX, KEYS);
     }
 
     @Override

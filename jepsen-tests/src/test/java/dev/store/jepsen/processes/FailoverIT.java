@@ -9,7 +9,7 @@ import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.history.OpType;
 import dev.store.jepsen.history.Operation;
-import dev.store.jepsen.workload.RegisterTraffic;
+import dev.store.jepsen.workload.RegisterClients;
 import dev.store.jepsen.workload.WatchProcess;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ class FailoverIT {
 
     private Duration gapWhile(Cluster cluster, String prefix, Runnable change) {
         long before = ThreeProcessesIT.revision(cluster);
-        try (RegisterTraffic traffic = new RegisterTraffic(cluster.followers(), recorder, prefix, 4)) {
+        try (RegisterClients traffic = new RegisterClients(cluster.followers(), recorder, prefix, 4)) {
             traffic.start(3, Duration.ofMillis(2), new Random(1));
             awaitWrites(cluster, prefix, 50);
             change.run();

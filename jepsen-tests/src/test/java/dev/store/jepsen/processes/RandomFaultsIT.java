@@ -21,7 +21,7 @@ import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;
 import dev.store.jepsen.run.SeededDefects;
 import dev.store.jepsen.run.WorkloadKind;
-import dev.store.jepsen.workload.RegisterTraffic;
+import dev.store.jepsen.workload.RegisterClients;
 import dev.store.jepsen.workload.WatchProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class RandomFaultsIT {
         List<WatchProcess> watchers = watchers(cluster, prefix, before + 1, random);
         Nemesis nemesis = new Nemesis(cluster, recorder, random);
 
-        try (RegisterTraffic traffic = new RegisterTraffic(cluster.nodes(), recorder, prefix, 6)) {
+        try (RegisterClients traffic = new RegisterClients(cluster.nodes(), recorder, prefix, 6)) {
             traffic.start(5, Duration.ofMillis(15), random);
             long end = System.nanoTime() + length.toNanos();
             while (System.nanoTime() < end) {
@@ -114,7 +114,7 @@ class RandomFaultsIT {
             verdicts.add(new WatchGuaranteesChecker()
                     .check(
                             watcher.name(),
-                            watcher.sightings(),
+                            watcher.messages(),
                             change -> change.key().startsWith(prefix),
                             timeline,
                             last));

@@ -72,7 +72,7 @@ class SnapshotIT {
             watcher.awaitRevision(last, WAIT);
             Timeline timeline = WatchProcess.timeline(leader, prefix, before + 1, last);
             assertThat(new WatchGuaranteesChecker()
-                            .check(watcher.name(), watcher.sightings(), change -> true, timeline, last))
+                            .check(watcher.name(), watcher.messages(), change -> true, timeline, last))
                     .matches(verdict -> verdict.valid());
             assertThat(WatchProcess.timeline(follower, prefix, before + 1, last).changes())
                     .isEqualTo(timeline.changes());

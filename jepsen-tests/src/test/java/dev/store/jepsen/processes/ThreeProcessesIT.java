@@ -55,7 +55,7 @@ class ThreeProcessesIT {
             watcher.awaitRevision(last, WAIT);
             watcher.close();
             assertThat(new WatchGuaranteesChecker()
-                            .check(watcher.name(), watcher.sightings(), change -> true, timeline, last))
+                            .check(watcher.name(), watcher.messages(), change -> true, timeline, last))
                     .matches(verdict -> verdict.valid());
         }
     }
@@ -88,7 +88,7 @@ class ThreeProcessesIT {
             long last = revision(cluster);
             Timeline timeline = judge(cluster, prefix, before, last);
             watcher.awaitRevision(last, WAIT);
-            assertThat(new WatchGuaranteesChecker().check("mover", watcher.sightings(), change -> true, timeline, last))
+            assertThat(new WatchGuaranteesChecker().check("mover", watcher.messages(), change -> true, timeline, last))
                     .matches(verdict -> verdict.valid());
         }
     }
@@ -150,13 +150,13 @@ class ThreeProcessesIT {
             }
             Optional<Long> first = client.once(others, prefix + i, "o" + i, 10);
             assertThat(first).as("operation %d", i).isPresent();
-            assertThat(client.again(others.get(i % 2), prefix + i, "o" + i)).isEqualTo(first);
+            assertThat(client.resendLast(others.get(i % 2), prefix + i, "o" + i)).isEqualTo(first);
         }
         join(killer);
         leader.start();
         cluster.awaitReady(WAIT);
         // The deduplication table is replicated state, so the node that was down has it too.
-        assertThat(client.again(leader, prefix + 39, "o39")).isPresent();
+        assertThat(client.resendLast(leader, prefix + 39, "o39")).isPresent();
         Timeline timeline = WatchProcess.timeline(cluster.leader(), prefix, before + 1, revision(cluster));
         assertThat(new dev.store.jepsen.checker.ExactlyOnceChecker()
                         .check(recorder.history().calls("once"), timeline))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class WatchProcessTest {
     @Test
-    void whoNeedsToSeeNothingIsStillWaitedForUntilANodeHasAnswered() {
+    void aWatcherThatNeedsNoEventsIsAwaitedUntilANodeResponds() {
         try (WatchProcess watcher = new WatchProcess("watcher 12", "watch/", 200, () -> {
             throw new HarnessException("no node runs");
         })) {

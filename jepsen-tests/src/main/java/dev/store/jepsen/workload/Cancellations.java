@@ -15,11 +15,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Cancels or times out client requests at random, and checks that the abandoned requests leave nothing behind. */
-final class Fickle {
-    private Fickle() {}
+final class Cancellations {
+    private Cancellations() {}
 
     /** Abandons one in {@code oneIn} requests, possibly just as its response arrives. */
-    static <T> CompletableFuture<T> perhaps(int oneIn, CompletableFuture<T> asked, Random mine) {
+    static <T> CompletableFuture<T> maybeAbandon(int oneIn, CompletableFuture<T> asked, Random mine) {
         if (mine.nextInt(oneIn) > 0) {
             return asked;
         }
@@ -32,7 +32,7 @@ final class Fickle {
     }
 
     /** Waits for a result. Returns empty if the request was cancelled or failed. */
-    static <T> Optional<T> answer(CompletableFuture<T> asked) {
+    static <T> Optional<T> resultOf(CompletableFuture<T> asked) {
         try {
             return Optional.of(asked.join());
         } catch (CancellationException | CompletionException e) {
@@ -44,18 +44,18 @@ final class Fickle {
      * Waits until none of the locks has a holder or waiter. The clients' leases are kept alive meanwhile, so that their
      * expiry cannot hide a leaked lock.
      */
-    static void awaitNobody(List<StoreClient> stores, List<String> locks, Duration ttl, Duration patience) {
+    static void awaitLocksFree(List<StoreClient> stores, List<String> locks, Duration ttl, Duration timeout) {
         List<HeldLock> kept = stores.stream()
                 .map(store -> Await.value(
-                        patience,
+                        timeout,
                         "a lease",
-                        () -> answer(store.locks()
+                        () -> resultOf(store.locks()
                                 .lock(LockSpec.shared("fickle/kept").ttl(ttl)))))
                 .toList();
         for (String name : locks) {
-            Await.until(patience, "the release of " + name, () -> answer(
+            Await.until(timeout, "the release of " + name, () -> resultOf(
                             stores.get(0).locks().describe(name))
-                    .filter(Fickle::isFree)
+                    .filter(Cancellations::isFree)
                     .isPresent());
         }
         kept.forEach(HeldLock::close);

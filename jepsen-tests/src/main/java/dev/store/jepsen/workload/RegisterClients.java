@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Clients that read, write, compare-and-set and delete a few keys. Each request goes to a random node, healthy or not.
  * Values are unique, so every change can be traced to its request.
  */
-public final class RegisterTraffic implements AutoCloseable {
+public final class RegisterClients implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(2);
 
     private final List<Node> nodes;
@@ -19,7 +19,7 @@ public final class RegisterTraffic implements AutoCloseable {
     private final String prefix;
     private final int keys;
     private final AtomicLong values = new AtomicLong();
-    private final Clients clients = new Clients();
+    private final ClientThreads clients = new ClientThreads();
 
     /**
      * Creates the clients without starting them.
@@ -27,7 +27,7 @@ public final class RegisterTraffic implements AutoCloseable {
      * @param prefix the prefix of the keys
      * @param keys the number of keys
      */
-    public RegisterTraffic(List<Node> nodes, HistoryRecorder recorder, String prefix, int keys) {
+    public RegisterClients(List<Node> nodes, HistoryRecorder recorder, String prefix, int keys) {
         this.nodes = List.copyOf(nodes);
         this.recorder = recorder;
         this.prefix = prefix;

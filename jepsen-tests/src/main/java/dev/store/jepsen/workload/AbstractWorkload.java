@@ -14,12 +14,12 @@ import java.util.function.Function;
  * The base class of workloads with identical clients. Each client has its own random number generator, and repeats one
  * step until the workload stops.
  */
-abstract class ClientsWorkload implements Workload {
+abstract class AbstractWorkload implements Workload {
     final List<Node> nodes;
     final HistoryRecorder recorder;
     final Random random;
-    private final Crowd crowd;
-    private final Clients clients = new Clients();
+    private final ClientGroup group;
+    private final ClientThreads clients = new ClientThreads();
 
     /**
      * The configuration of a workload's clients.
@@ -28,17 +28,17 @@ abstract class ClientsWorkload implements Workload {
      * @param clients the number of clients
      * @param pause the pause between two steps of a client
      */
-    record Crowd(String name, int clients, Duration pause) {
-        static Crowd of(String name, int clients, int pauseMs) {
-            return new Crowd(name, clients, Duration.ofMillis(pauseMs));
+    record ClientGroup(String name, int clients, Duration pause) {
+        static ClientGroup of(String name, int clients, int pauseMs) {
+            return new ClientGroup(name, clients, Duration.ofMillis(pauseMs));
         }
     }
 
-    ClientsWorkload(List<Node> nodes, HistoryRecorder recorder, Random random, Crowd crowd) {
+    AbstractWorkload(List<Node> nodes, HistoryRecorder recorder, Random random, ClientGroup group) {
         this.nodes = nodes;
         this.recorder = recorder;
         this.random = random;
-        this.crowd = crowd;
+        this.group = group;
     }
 
     /** Creates the step that one client repeats. */
@@ -46,7 +46,7 @@ abstract class ClientsWorkload implements Workload {
 
     @Override
     public void start() {
-        clients.start(crowd.name(), crowd.clients(), crowd.pause(), random, this::client);
+        clients.start(group.name(), group.clients(), group.pause(), random, this::client);
     }
 
     @Override
@@ -59,15 +59,15 @@ abstract class ClientsWorkload implements Workload {
         return clients.stopped();
     }
 
-    final Caller newCaller(Random mine) {
-        return new Caller(nodes, recorder, mine);
+    final RandomNodeClient newCaller(Random mine) {
+        return new RandomNodeClient(nodes, recorder, mine);
     }
 
     /** Performs the final reads: as many as there are nodes, each retried until it succeeds. */
-    final void lastReads(String f, Function<NodeClient, Caller.Answer> read) {
-        Caller caller = newCaller(random);
+    final void finalReads(String f, Function<NodeClient, RandomNodeClient.Completion> read) {
+        RandomNodeClient caller = newCaller(random);
         for (int i = 0; i < nodes.size(); i++) {
-            Await.until(Await.TIMEOUT, "a final " + f, () -> caller.look(f, null, Map.of(), read)
+            Await.until(Await.TIMEOUT, "a final " + f, () -> caller.read(f, null, Map.of(), read)
                     .isPresent());
         }
     }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A group of threads that each repeat one step until the group is closed. */
-final class Clients implements AutoCloseable {
+final class ClientThreads implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean stopped;
@@ -27,8 +27,8 @@ final class Clients implements AutoCloseable {
      */
     void start(String name, int count, Duration pause, Random seeds, Function<Random, Runnable> client) {
         for (int i = 0; i < count; i++) {
-            Runnable turn = client.apply(new Random(seeds.nextLong()));
-            Thread thread = new Thread(() -> run(turn, pause), name + "-client-" + i);
+            Runnable step = client.apply(new Random(seeds.nextLong()));
+            Thread thread = new Thread(() -> run(step, pause), name + "-client-" + i);
             thread.setDaemon(true);
             threads.add(thread);
             thread.start();
@@ -59,10 +59,10 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    private void run(Runnable turn, Duration pause) {
+    private void run(Runnable step, Duration pause) {
         try {
             while (!stopped) {
-                turn.run();
+                step.run();
                 Await.sleep(pause);
             }
         } catch (RuntimeException | Error e) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A logical process that sends each request to a random node, healthy or not, and never retries. The error code decides
  * whether a failure is recorded as {@code fail} or {@code info}. Not thread-safe.
  */
-final class Caller {
+final class RandomNodeClient {
     static final Duration DEADLINE = Duration.ofSeconds(2);
     /** The backoff after a failure. As with real clients, it avoids flooding a cluster that is electing a leader. */
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
@@ -31,7 +31,7 @@ final class Caller {
     private final HistoryRecorder.Worker worker;
     private final Random random;
 
-    Caller(List<Node> nodes, HistoryRecorder recorder, Random random) {
+    RandomNodeClient(List<Node> nodes, HistoryRecorder recorder, Random random) {
         this.nodes = List.copyOf(nodes);
         this.worker = recorder.worker();
         this.random = random;
@@ -41,23 +41,23 @@ final class Caller {
      * The result of a request, as it is recorded in the history.
      *
      * @param value the returned value
-     * @param facts additional fields
-     * @param refusal the reason why the request had no effect, or null if it succeeded
+     * @param fields additional fields
+     * @param rejection the reason why the request had no effect, or null if it succeeded
      */
-    record Answer(
+    record Completion(
             @Nullable Object value,
-            Map<String, Object> facts,
-            @Nullable String refusal) {
-        static Answer of(@Nullable Object value, Map<String, Object> facts) {
-            return new Answer(value, facts, null);
+            Map<String, Object> fields,
+            @Nullable String rejection) {
+        static Completion of(@Nullable Object value, Map<String, Object> fields) {
+            return new Completion(value, fields, null);
         }
 
-        static Answer at(@Nullable Object value, long revision) {
-            return new Answer(value, Map.of("revision", revision), null);
+        static Completion at(@Nullable Object value, long revision) {
+            return new Completion(value, Map.of("revision", revision), null);
         }
 
-        static Answer refused(String why) {
-            return new Answer(null, Map.of(), why);
+        static Completion rejected(String why) {
+            return new Completion(null, Map.of(), why);
         }
     }
 
@@ -66,42 +66,42 @@ final class Caller {
     }
 
     /** Sends a write. Returns empty if it failed or its outcome is unknown. */
-    Optional<Answer> change(
-            String f, @Nullable Object argument, Map<String, Object> facts, Function<NodeClient, Answer> send) {
-        return call(f, argument, facts, false, send);
+    Optional<Completion> write(
+            String f, @Nullable Object argument, Map<String, Object> fields, Function<NodeClient, Completion> send) {
+        return call(f, argument, fields, false, send);
     }
 
     /** Sends a read. Returns empty if it failed. */
-    Optional<Answer> look(
-            String f, @Nullable Object argument, Map<String, Object> facts, Function<NodeClient, Answer> send) {
-        return call(f, argument, facts, true, send);
+    Optional<Completion> read(
+            String f, @Nullable Object argument, Map<String, Object> fields, Function<NodeClient, Completion> send) {
+        return call(f, argument, fields, true, send);
     }
 
-    private Optional<Answer> call(
+    private Optional<Completion> call(
             String f,
             @Nullable Object argument,
-            Map<String, Object> facts,
-            boolean looks,
-            Function<NodeClient, Answer> send) {
+            Map<String, Object> fields,
+            boolean isRead,
+            Function<NodeClient, Completion> send) {
         Node node = node();
-        Map<String, Object> all = new HashMap<>(facts);
+        Map<String, Object> all = new HashMap<>(fields);
         all.put("node", node.name());
         worker.invoke(f, argument, all);
         Map<String, Object> where = Map.of("node", node.name());
         try {
-            Answer answer = send.apply(node.client());
-            if (answer.refusal() != null) {
-                worker.fail(answer.refusal(), where);
+            Completion response = send.apply(node.client());
+            if (response.rejection() != null) {
+                worker.fail(response.rejection(), where);
                 return Optional.empty();
             }
-            Map<String, Object> more = new HashMap<>(answer.facts());
+            Map<String, Object> more = new HashMap<>(response.fields());
             more.put("node", node.name());
-            worker.ok(answer.value(), more);
-            return Optional.of(answer);
+            worker.ok(response.value(), more);
+            return Optional.of(response);
         } catch (StatusRuntimeException e) {
             StoreException error = GrpcErrors.fromGrpc(e);
             String what = error.code() + ": " + error.getMessage();
-            if (looks || error.code().outcome() == ErrorCode.Outcome.DEFINITE) {
+            if (isRead || error.code().outcome() == ErrorCode.Outcome.DEFINITE) {
                 worker.fail(what, where);
             } else {
                 worker.info(what, where);

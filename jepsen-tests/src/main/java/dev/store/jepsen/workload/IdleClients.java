@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Many mostly idle clients, for {@code --clients}. Each has its own connection and watches its own key, which changes
  * occasionally. Despite all faults, each must eventually see the last change of its key, and never go back in time.
  */
-public final class Population implements AutoCloseable {
+public final class IdleClients implements AutoCloseable {
     private static final String PREFIX = "population/";
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration EVERY = Duration.ofMillis(20);
@@ -42,25 +42,25 @@ public final class Population implements AutoCloseable {
     private static final int CONNECTING = 16;
 
     private final List<Node> nodes;
-    private final List<Inhabitant> all = new ArrayList<>();
-    private final Clients writers = new Clients();
+    private final List<IdleClient> all = new ArrayList<>();
+    private final ClientThreads writers = new ClientThreads();
     private final ScheduledExecutorService connectors =
             Executors.newScheduledThreadPool(CONNECTING, new DefaultThreadFactory("population", true));
 
     /** Creates this many clients, spread over the nodes. */
-    public Population(List<Node> nodes, int size) {
+    public IdleClients(List<Node> nodes, int size) {
         this.nodes = nodes;
         for (int i = 0; i < size; i++) {
-            all.add(new Inhabitant(i));
+            all.add(new IdleClient(i));
         }
     }
 
     /** Connects the clients, and starts writing their keys one at a time. */
     public void start(Random random) {
-        all.forEach(Inhabitant::connect);
+        all.forEach(IdleClient::connect);
         if (!all.isEmpty()) {
             writers.start("population", 1, EVERY, random, mine -> () -> {
-                Inhabitant one = all.get(mine.nextInt(all.size()));
+                IdleClient one = all.get(mine.nextInt(all.size()));
                 boolean unused = change(one, nodes.get(mine.nextInt(nodes.size())));
             });
         }
@@ -69,11 +69,11 @@ public final class Population implements AutoCloseable {
     /** Writes each key one final time, and waits until every client has seen that write. */
     public void finish(Duration limit) {
         writers.close();
-        for (Inhabitant one : all) {
+        for (IdleClient one : all) {
             Node node = nodes.get(one.number % nodes.size());
             Await.until(limit, "the final write for " + one, () -> change(one, node));
         }
-        for (Inhabitant one : all) {
+        for (IdleClient one : all) {
             Await.until(limit, "revision " + one.wanted + " at " + one, one::isUpToDate);
         }
     }
@@ -81,11 +81,11 @@ public final class Population implements AutoCloseable {
     @Override
     public void close() {
         writers.close();
-        all.forEach(Inhabitant::close);
+        all.forEach(IdleClient::close);
         connectors.shutdownNow();
     }
 
-    private static boolean change(Inhabitant one, Node node) {
+    private static boolean change(IdleClient one, Node node) {
         Put put = Put.newBuilder().setKey(one.key).setValue(one.key).build();
         try {
             one.wants(node.client()
@@ -100,7 +100,7 @@ public final class Population implements AutoCloseable {
         }
     }
 
-    private final class Inhabitant {
+    private final class IdleClient {
         private final int number;
         private final ByteString key;
         private @Nullable NodeClient client;
@@ -110,7 +110,7 @@ public final class Population implements AutoCloseable {
         private boolean closed;
         private boolean backwards;
 
-        Inhabitant(int number) {
+        IdleClient(int number) {
             this.number = number;
             this.key = ByteString.copyFromUtf8(PREFIX + number + "/");
         }
@@ -138,7 +138,7 @@ public final class Population implements AutoCloseable {
                         .watch(new Stream(connections))
                         .onNext(WatchRequest.newBuilder().setCreate(create).build());
             } catch (StatusRuntimeException e) {
-                again(connections);
+                reconnect(connections);
             }
         }
 
@@ -146,7 +146,7 @@ public final class Population implements AutoCloseable {
          * Reconnects, at most once per connection: closing a connection fails its streams, which must not reconnect
          * again.
          */
-        private synchronized void again(int connection) {
+        private synchronized void reconnect(int connection) {
             if (!closed && connection == connections) {
                 connections++;
                 var unused = connectors.schedule(this::connect, RETRY_MS, TimeUnit.MILLISECONDS);
@@ -169,7 +169,7 @@ public final class Population implements AutoCloseable {
                 return;
             }
             if (response.hasCanceled()) {
-                again(connection);
+                reconnect(connection);
             }
             for (Event event : response.getEventsList()) {
                 long revision = event.getEntry().getModRevision();
@@ -204,12 +204,12 @@ public final class Population implements AutoCloseable {
 
             @Override
             public void onError(Throwable failure) {
-                again(connection);
+                reconnect(connection);
             }
 
             @Override
             public void onCompleted() {
-                again(connection);
+                reconnect(connection);
             }
         }
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * subscribes to a configuration entry and a service, and is an instance of that service. It records all updates in
  * order.
  */
-final class Application implements AutoCloseable {
+final class SimulatedApplication implements AutoCloseable {
     static final String PREFIX = "application/";
     static final String ENTRY = "jepsen/application";
     static final String SERVICE = "application";
@@ -48,7 +48,7 @@ final class Application implements AutoCloseable {
     private volatile @Nullable RegisteredInstance instance;
     private boolean closed;
 
-    Application(String name, StoreClient store) {
+    SimulatedApplication(String name, StoreClient store) {
         this.name = name;
         this.store = store;
         this.config = store.config().follow().entry(ENTRY).open();
@@ -143,7 +143,7 @@ final class Application implements AutoCloseable {
     private final class Copy implements WatchListener {
         @Override
         public void onSnapshotStarted() {
-            synchronized (Application.this) {
+            synchronized (SimulatedApplication.this) {
                 snapshots++;
                 elements.clear();
             }
@@ -151,14 +151,14 @@ final class Application implements AutoCloseable {
 
         @Override
         public void onSnapshotEntries(List<Entry> entries) {
-            synchronized (Application.this) {
+            synchronized (SimulatedApplication.this) {
                 entries.forEach(entry -> elements.add(element(entry.key().utf8())));
             }
         }
 
         @Override
         public void onEvents(WatchEvents batch) {
-            synchronized (Application.this) {
+            synchronized (SimulatedApplication.this) {
                 for (WatchEvent event : batch.events()) {
                     long element = element(event.key().utf8());
                     elements.add(element);
@@ -171,7 +171,7 @@ final class Application implements AutoCloseable {
         @Override
         public void onClosed(@Nullable StoreException cause) {
             boolean again;
-            synchronized (Application.this) {
+            synchronized (SimulatedApplication.this) {
                 again = !closed;
             }
             if (again) {

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A subscriber of one configuration entry that records every update. */
-final class ConfigFollower implements ConfigListener, AutoCloseable {
+final class RecordingSubscriber implements ConfigListener, AutoCloseable {
     private final List<Object> seen = new ArrayList<>();
     private final ConfigSubscriber subscriber;
     private long version;
     private long interruptions;
 
-    ConfigFollower(StoreClient store, String entry) {
+    RecordingSubscriber(StoreClient store, String entry) {
         this.subscriber = store.config().follow().entry(entry).start(this);
     }
 

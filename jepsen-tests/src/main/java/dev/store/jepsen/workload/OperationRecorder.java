@@ -14,37 +14,37 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A logical process that sends requests through the Java client, with its failover and retries. Not thread-safe. */
-final class StoreCalls {
+final class OperationRecorder {
     private final HistoryRecorder.Worker worker;
 
-    StoreCalls(HistoryRecorder recorder) {
+    OperationRecorder(HistoryRecorder recorder) {
         this.worker = recorder.worker();
     }
 
     /**
      * Sends a request and records its invocation and completion.
      *
-     * @param facts additional fields of the invocation
+     * @param fields additional fields of the invocation
      * @param send sends the request
-     * @param told converts the response to its form in the history
+     * @param toCompletion converts the response to its form in the history
      * @return the response, or empty if the request failed or its outcome is unknown
      */
     <T> Optional<T> call(
             String f,
             @Nullable Object argument,
-            Map<String, Object> facts,
+            Map<String, Object> fields,
             Supplier<CompletableFuture<T>> send,
-            Function<T, Caller.Answer> told) {
-        worker.invoke(f, argument, facts);
+            Function<T, RandomNodeClient.Completion> toCompletion) {
+        worker.invoke(f, argument, fields);
         try {
-            T answer = send.get().join();
-            Caller.Answer what = told.apply(answer);
-            if (what.refusal() == null) {
-                worker.ok(what.value(), what.facts());
+            T response = send.get().join();
+            RandomNodeClient.Completion what = toCompletion.apply(response);
+            if (what.rejection() == null) {
+                worker.ok(what.value(), what.fields());
             } else {
-                worker.fail(what.refusal(), what.facts());
+                worker.fail(what.rejection(), what.fields());
             }
-            return Optional.of(answer);
+            return Optional.of(response);
         } catch (CancellationException e) {
             worker.info("cancelled", Map.of());
             return Optional.empty();
@@ -61,8 +61,8 @@ final class StoreCalls {
     }
 
     /** Records an event that was not a request, such as a notification. */
-    void note(String f, @Nullable Object what, Map<String, Object> facts) {
-        worker.invoke(f, what, facts);
+    void note(String f, @Nullable Object what, Map<String, Object> fields) {
+        worker.invoke(f, what, fields);
         worker.ok(what, Map.of());
     }
 }

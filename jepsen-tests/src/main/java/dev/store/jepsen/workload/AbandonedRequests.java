@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Requests that applications may abandon at any moment by a cancellation or timeout: locks, permits, a barrier and
  * service registrations. Whatever faults occur, an abandoned request must leave nothing behind.
  */
-final class Wishes {
+final class AbandonedRequests {
     private static final String LOCK = "wish/lock";
     private static final String PERMITS = "wish/permits";
     private static final String SERVICE = "wish";
@@ -37,7 +37,7 @@ final class Wishes {
                         .flatMap(permit -> permit)
                         .ifPresent(HeldLock::close);
             case 2 -> meet(store, mine);
-            default -> ask(store.services().register(instance()), mine).ifPresent(Wishes::deregister);
+            default -> ask(store.services().register(instance()), mine).ifPresent(AbandonedRequests::deregister);
         }
     }
 
@@ -58,27 +58,27 @@ final class Wishes {
 
     private static void deregister(RegisteredInstance instance) {
         // Even if the request fails during an outage, the instance's heartbeats stop.
-        Optional<Boolean> unused = Fickle.answer(instance.deregister());
+        Optional<Boolean> unused = Cancellations.resultOf(instance.deregister());
     }
 
     /** Enters a barrier, and either leaves it after it opens or abandons the wait. */
     private static void meet(StoreClient store, Random mine) {
         Barrier barrier = store.locks().barrier("wish/barrier", 2);
         CompletableFuture<Void> entered = barrier.enter(Duration.ofSeconds(1));
-        if (Fickle.perhaps(2, entered, mine)
+        if (Cancellations.maybeAbandon(2, entered, mine)
                 .handle((done, failure) -> failure == null)
                 .join()) {
             Optional<Boolean> unused =
-                    Fickle.answer(barrier.leave().orTimeout(5, TimeUnit.SECONDS).thenApply(done -> true));
+                    Cancellations.resultOf(barrier.leave().orTimeout(5, TimeUnit.SECONDS).thenApply(done -> true));
         }
     }
 
     private static <T> Optional<T> ask(CompletableFuture<T> wish, Random mine) {
-        return Fickle.answer(Fickle.perhaps(2, wish, mine));
+        return Cancellations.resultOf(Cancellations.maybeAbandon(2, wish, mine));
     }
 
     /** Waits until the lock and the semaphore have no holders or waiters. */
-    void awaitNothing(List<StoreClient> stores, Duration patience) {
-        Fickle.awaitNobody(stores, List.of(LOCK, PERMITS), LEASE, patience);
+    void awaitReleased(List<StoreClient> stores, Duration timeout) {
+        Cancellations.awaitLocksFree(stores, List.of(LOCK, PERMITS), LEASE, timeout);
     }
 }
