@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the validated name of the namespace that the request applies to
  * @param operation the idempotency key that makes a retried write take effect once; null if the caller gave none
  * @param trace the span of the request; null if it is not traced
- * @param proof mapped roles and expiry of the JWT or certificate that the caller authenticated with
+ * @param claims mapped roles and expiry of the JWT or certificate that the caller authenticated with
  * @param route method and path of the HTTP request for which the call is made; empty for a gRPC client
  */
 public record Caller(
@@ -34,7 +34,7 @@ public record Caller(
         String namespace,
         @Nullable OperationId operation,
         @Nullable TraceContext trace,
-        Proof proof,
+        Proof claims,
         String route) {
     /** The name of Store's native interface. */
     public static final String STORE = "store.v1";
@@ -73,36 +73,36 @@ public record Caller(
         String valid = Requests.namespace(name);
         return valid.equals(namespace)
                 ? this
-                : new Caller(principal, credential, address, via, valid, operation, trace, proof, route);
+                : new Caller(principal, credential, address, via, valid, operation, trace, claims, route);
     }
 
     /** Returns a copy that is authenticated as a principal by the credential with the given id. */
-    public Caller as(String name, long provedBy) {
-        return as(name, provedBy, Proof.NONE);
+    public Caller as(String name, long credentialId) {
+        return as(name, credentialId, Proof.NONE);
     }
 
     /** Returns a copy that is authenticated with a JWT or a certificate. */
-    public Caller as(String name, long provedBy, Proof other) {
-        return new Caller(name, provedBy, address, via, namespace, operation, trace, other, route);
+    public Caller as(String name, long credentialId, Proof other) {
+        return new Caller(name, credentialId, address, via, namespace, operation, trace, other, route);
     }
 
     /** Returns a copy for a call that a protocol adapter makes on behalf of an HTTP request. */
     public Caller through(String otherVia, String otherRoute) {
-        return new Caller(principal, credential, address, otherVia, namespace, operation, trace, proof, otherRoute);
+        return new Caller(principal, credential, address, otherVia, namespace, operation, trace, claims, otherRoute);
     }
 
     /** Returns a copy that belongs to a trace span, or to none if the span is null. */
     public Caller tracedBy(@Nullable TraceContext span) {
         return Objects.equals(span, trace)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, operation, span, proof, route);
+                : new Caller(principal, credential, address, via, namespace, operation, span, claims, route);
     }
 
     /** Returns a copy with another operation id. With null, a retried write may be applied twice. */
     public Caller with(@Nullable OperationId other) {
         return Objects.equals(other, operation)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, other, trace, proof, route);
+                : new Caller(principal, credential, address, via, namespace, other, trace, claims, route);
     }
 
     /** The interface name to store in records: empty for Store's native interface. */
@@ -131,8 +131,8 @@ public record Caller(
         if (credential != 0) {
             command.setCredential(credential);
         }
-        if (!proof.roles().isEmpty()) {
-            command.addAllRoles(proof.roles());
+        if (!claims.roles().isEmpty()) {
+            command.addAllRoles(claims.roles());
         }
         if (operation != null) {
             Requests.operation(operation);

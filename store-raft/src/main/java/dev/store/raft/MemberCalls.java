@@ -29,13 +29,13 @@ public interface MemberCalls {
      *
      * @param asker the requesting member and its term, sampled after its reads arrived
      */
-    CompletableFuture<Long> readIndex(Standing asker);
+    CompletableFuture<Long> readIndex(MemberTerm asker);
 
     /** Any member: returns its current term, sampled after the call arrived. */
-    CompletableFuture<Standing> standing();
+    CompletableFuture<MemberTerm> currentTerm();
 
     /** Any member: returns its follower status, sampled after the call arrived. */
-    CompletableFuture<Following> following();
+    CompletableFuture<FollowerStatus> followerStatus();
 
     /** Leader only: renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);

@@ -7,10 +7,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** The mutual TLS configuration for connections between members. The server implements it. */
 public interface MemberTls {
     /** Whether this member uses TLS for outgoing connections. */
-    boolean dials();
+    boolean dialsWithTls();
 
     /** Whether this member also accepts plaintext connections. */
-    boolean takesPlain();
+    boolean acceptsPlaintext();
 
     /**
      * A counter that rises whenever the certificates change. TLS sessions of an earlier generation must not be resumed.
@@ -18,19 +18,19 @@ public interface MemberTls {
     long generation();
 
     /** The key manager that presents this member's current certificate. */
-    X509ExtendedKeyManager key();
+    X509ExtendedKeyManager keyManager();
 
     /** The trust manager that accepts only member certificates, on both the client and the server side. */
-    X509ExtendedTrustManager members();
+    X509ExtendedTrustManager trustManager();
 
     /**
      * Registers an incoming connection before its handshake.
      *
      * @param from the remote address, for log messages
-     * @param end closes the connection; called if too many handshakes are in flight, or if its certificate is revoked
+     * @param close closes the connection; called if too many handshakes are in flight, or if its certificate is revoked
      *     later
      */
-    Connection begins(String from, Runnable end);
+    Connection onAccepted(String from, Runnable close);
 
     /** Registers a callback that reopens existing outgoing connections when another member's certificate is revoked. */
     void whenRevoked(Runnable redial);
@@ -44,6 +44,6 @@ public interface MemberTls {
         void refused(Throwable cause);
 
         /** The connection was closed, whatever the outcome of the handshake. */
-        void ended();
+        void closed();
     }
 }

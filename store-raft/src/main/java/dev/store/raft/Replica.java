@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member's replica of the keyspace. It is the only interface between the server and the replicated state.
  *
- * <p>Any member accepts any call. Calls that need the leader are forwarded to it through {@link Members}. No method
+ * <p>Any member accepts any call. Calls that need the leader are forwarded to it through {@link MemberClients}. No method
  * blocks unless its comment says that it reads files. All futures fail with {@link dev.store.api.error.StoreException}.
  * They may be completed on internal threads, so their callbacks must not block.
  */
@@ -76,7 +76,7 @@ public interface Replica extends AutoCloseable {
      * Registers the listener for the timings of traced writes that are proposed on this member. Call this before
      * serving.
      */
-    default void trace(TracedChanges observer) {}
+    default void trace(WriteTraceListener observer) {}
 
     /**
      * Proposes a validated command, and completes with its result once it is applied. After {@code OUTCOME_UNKNOWN},
@@ -204,9 +204,9 @@ public interface Replica extends AutoCloseable {
      * at most 3 s. Calls that arrive meanwhile go to the new leader. {@link #close} does this unless it was already
      * tried.
      *
-     * @param patience a shorter timeout, for a caller that has less than 3 s to shut down
+     * @param timeout a shorter timeout, for a caller that has less than 3 s to shut down
      */
-    void handOver(Duration patience);
+    void handOver(Duration timeout);
 
     /** Transfers leadership before shutdown, with the full timeout of 3 s. */
     default void handOver() {

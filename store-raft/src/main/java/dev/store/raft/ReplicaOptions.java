@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param groupId the id of the Raft group; the same on all members
  * @param initialMembers the founding members of a new cluster, including this one; empty for a member that joins an
  *     existing cluster. Used only while the data directory is new
- * @param place the data directory and the listen address
+ * @param location the data directory and the listen address
  * @param timings the election and proposal timeouts
  * @param storage the sizes that control the log and snapshots
  * @param batching how proposals are batched into log entries
@@ -23,7 +23,7 @@ public record ReplicaOptions(
         PeerAddress self,
         UUID groupId,
         List<PeerAddress> initialMembers,
-        Place place,
+        Location location,
         Timings timings,
         Storage storage,
         Batching batching) {
@@ -42,20 +42,20 @@ public record ReplicaOptions(
     }
 
     /** Returns options with the defaults for a low-latency network. */
-    public static ReplicaOptions of(PeerAddress self, UUID groupId, List<PeerAddress> initialMembers, Path dataFolder) {
+    public static ReplicaOptions of(PeerAddress self, UUID groupId, List<PeerAddress> initialMembers, Path dataDirectory) {
         return new ReplicaOptions(
                 self,
                 groupId,
                 initialMembers,
-                new Place(dataFolder, self.raftEndpoint()),
+                new Location(dataDirectory, self.raftEndpoint()),
                 Timings.DEFAULT,
                 Storage.DEFAULT,
                 Batching.DEFAULT);
     }
 
     /** The data directory. */
-    public Path dataFolder() {
-        return place.dataFolder();
+    public Path dataDirectory() {
+        return location.dataDirectory();
     }
 
     /** Derives the Raft group id from a cluster name. The same name gives the same id on all members. */
@@ -66,13 +66,13 @@ public record ReplicaOptions(
     /**
      * The local resources of a member.
      *
-     * @param dataFolder the data directory
+     * @param dataDirectory the data directory
      * @param raftListen the host:port that the Raft port binds to; it may differ from the advertised
      *     {@link PeerAddress#raftEndpoint}
      */
-    public record Place(Path dataFolder, String raftListen) {
-        public Place {
-            dataFolder = dataFolder.toAbsolutePath().normalize();
+    public record Location(Path dataDirectory, String raftListen) {
+        public Location {
+            dataDirectory = dataDirectory.toAbsolutePath().normalize();
             PeerAddress.requireEndpoint("raft listen address", raftListen);
         }
     }

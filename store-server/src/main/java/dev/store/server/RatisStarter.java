@@ -1,11 +1,11 @@
 package dev.store.server;
 
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.ReplicaOptions.Place;
+import dev.store.raft.ReplicaOptions.Location;
 import dev.store.raft.ReplicaOptions.Storage;
 import dev.store.raft.ReplicaOptions.Timings;
 import dev.store.raft.consensus.EntryUnderWay;
@@ -55,7 +55,7 @@ final class RatisStarter implements ReplicaStarter {
     }
 
     @Override
-    public Replica start(ServerSettings settings, Members members) {
+    public Replica start(ServerSettings settings, MemberClients members) {
         EntryUnderWay underWay = new EntryUnderWay(
                 settings.node().data().resolve("applying"), settings.raft().stepOver());
         ReplicaParts parts = new ReplicaParts(
@@ -108,7 +108,7 @@ final class RatisStarter implements ReplicaStarter {
                 self,
                 settings.cluster().id(),
                 initialMembers(settings, self),
-                new Place(settings.node().data(), settings.raft().listen().toString()),
+                new Location(settings.node().data(), settings.raft().listen().toString()),
                 new Timings(
                         settings.raft().electionTimeoutMin(),
                         settings.raft().electionTimeoutMax(),

@@ -1,11 +1,11 @@
 package dev.store.server;
 
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.Replica;
 import dev.store.server.settings.ServerSettings;
 
 /** Opens the replica of a node. Throws if its data directory must not be used. */
 @FunctionalInterface
 interface ReplicaStarter {
-    Replica start(ServerSettings settings, Members members);
+    Replica start(ServerSettings settings, MemberClients members);
 }

@@ -133,7 +133,7 @@ public final class StoreServer implements AutoCloseable {
      */
     private boolean isOpenToForgers(Gate gate) {
         NodeTls tls = members.tls();
-        return gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE && (tls == null || tls.takesPlain());
+        return gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE && (tls == null || tls.acceptsPlaintext());
     }
 
     private @Nullable Channel member(String name) {

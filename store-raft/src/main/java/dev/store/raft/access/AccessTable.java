@@ -133,7 +133,7 @@ public final class AccessTable {
 
     /** The permissions of a caller, whether they are enforced or not. */
     public Rights rights(Caller caller) {
-        Proof proof = caller.proof();
+        Proof proof = caller.claims();
         Rights held = rights(caller.principal(), proof.roles());
         return proof.note().isEmpty() ? held : held.withNote(proof.note());
     }
@@ -145,7 +145,7 @@ public final class AccessTable {
 
     /** The names of a caller's roles, sorted. */
     public List<String> rolesOf(Caller caller) {
-        return caller.principal().startsWith(PROVIDER_PREFIX) ? caller.proof().roles() : rolesOf(caller.principal());
+        return caller.principal().startsWith(PROVIDER_PREFIX) ? caller.claims().roles() : rolesOf(caller.principal());
     }
 
     /** The effective permissions of a principal: all permissions unless access control is enforced. */

@@ -84,14 +84,14 @@ final class DivergenceCheck {
                 + Long.toHexString(difference.ours()) + ", " + difference.voters() + " of " + voters + " voters have "
                 + Long.toHexString(difference.theirs());
         try {
-            DataFolder.markDiverged(core.options().dataFolder(), figures);
+            DataFolder.markDiverged(core.options().dataDirectory(), figures);
         } catch (IOException e) {
             LOG.error("cannot write the marker file {}", DataFolder.DIVERGED, e);
         }
         core.fatal(
                 "the state of member \"" + core.options().self().name() + "\" differs from the others': " + figures
                         + ". Remove the member from the cluster, empty its data directory "
-                        + core.options().dataFolder() + ", and add it again",
+                        + core.options().dataDirectory() + ", and add it again",
                 null);
     }
 

@@ -46,14 +46,14 @@ final class Housekeeping {
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, snapshots::look);
         CommitIndexNote mark = new CommitIndexNote(
-                core.options().dataFolder(),
+                core.options().dataDirectory(),
                 () -> core.raft().division().getRaftLog().getLastCommittedIndex());
         every(500, mark::look);
         every(3_000, divergence::look);
         every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
         every(1_000, core.disk()::look);
         every(1_000, core.status()::measure);
-        every(2_000, new ArrivingSnapshots(core.options().dataFolder(), System::nanoTime)::look);
+        every(2_000, new ArrivingSnapshots(core.options().dataDirectory(), System::nanoTime)::look);
     }
 
     /** Exposes the replica's progress to the snapshot schedule. */

@@ -3,9 +3,9 @@ package dev.store.raft.consensus;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.folder.DiskSpace;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.Membership;
@@ -103,17 +103,17 @@ final class LocalMember implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(Standing asker) {
+    public CompletableFuture<Long> readIndex(MemberTerm asker) {
         return readIndex.readIndex(asker);
     }
 
     @Override
-    public CompletableFuture<Standing> standing() {
+    public CompletableFuture<MemberTerm> currentTerm() {
         return CompletableFuture.completedFuture(voters.own());
     }
 
     @Override
-    public CompletableFuture<Following> following() {
+    public CompletableFuture<FollowerStatus> followerStatus() {
         return CompletableFuture.completedFuture(voters.ownFollowing().withMayStartEmpty(mayStartEmpty.get()));
     }
 

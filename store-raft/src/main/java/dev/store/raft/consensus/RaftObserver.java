@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Quorum;
@@ -32,7 +32,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
     }
 
     @Override
-    public Following own() {
+    public FollowerStatus own() {
         return voters.ownFollowing();
     }
 
@@ -42,7 +42,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
     }
 
     @Override
-    public CompletableFuture<Following> following(String member) {
+    public CompletableFuture<FollowerStatus> following(String member) {
         return voters.following(member);
     }
 
@@ -61,7 +61,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
      * leader in that term.
      */
     @Override
-    public boolean campaign(Following own) {
+    public boolean campaign(FollowerStatus own) {
         RaftServer.Division division = raft.division();
         StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()

@@ -10,7 +10,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
-import dev.store.raft.TracedChanges;
+import dev.store.raft.WriteTraceListener;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.leadership.SharedKeepAlives;
 import dev.store.raft.consensus.read.LinearizableReads;
@@ -119,7 +119,7 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
-    public void trace(TracedChanges observer) {
+    public void trace(WriteTraceListener observer) {
         core.proposer().trace(observer);
     }
 

@@ -91,7 +91,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         DataFolder dataFolder = DataFolder.open(options, parts.clock());
         ReplicaCore core = null;
         try {
-            StartChecks.requireFreePort(options.place().raftListen());
+            StartChecks.requireFreePort(options.location().raftListen());
             core = new ReplicaCore(options, parts, dataFolder);
             core.start();
             return core;
@@ -114,15 +114,15 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         Executor replies = threads.replies();
         this.watches = parts.watches().create(holder);
         this.applied = new AppliedIndex(timer, replies);
-        this.snapshots = new SnapshotStore(options.dataFolder());
-        this.disk = new DiskSpace(options.dataFolder());
+        this.snapshots = new SnapshotStore(options.dataDirectory());
+        this.disk = new DiskSpace(options.dataDirectory());
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = new EmptyStart(options, parts.members(), parts.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
         LiveFolders live = new LiveFolders(
-                options.dataFolder(), folder -> parts.keyspaces().open(folder, watches.listener(), parts.leases()));
+                options.dataDirectory(), folder -> parts.keyspaces().open(folder, watches.listener(), parts.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
-        Path raftFolder = DataFolder.raftFolder(options.dataFolder());
+        Path raftFolder = DataFolder.raftFolder(options.dataDirectory());
         this.raft = new RaftPort(options, raftFolder, appenders, machine, parts.members());
         Duration electionMax = options.timings().electionMax();
         Voters voters = new Voters(raft::division, raft.endpoints());

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.lease.LeaseKeeper;
@@ -22,7 +22,7 @@ import java.time.Clock;
  * @param version the version of the program, for status responses
  */
 public record ReplicaParts(
-        Members members,
+        MemberClients members,
         KeyspaceOpener keyspaces,
         WatchFactory watches,
         LeaseKeeper leases,

@@ -1,9 +1,9 @@
 package dev.store.raft.consensus;
 
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -38,18 +38,18 @@ final class ServedMembers implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(Standing asker) {
+    public CompletableFuture<Long> readIndex(MemberTerm asker) {
         return local.readIndex(asker);
     }
 
     @Override
-    public CompletableFuture<Standing> standing() {
-        return local.standing();
+    public CompletableFuture<MemberTerm> currentTerm() {
+        return local.currentTerm();
     }
 
     @Override
-    public CompletableFuture<Following> following() {
-        return local.following();
+    public CompletableFuture<FollowerStatus> followerStatus() {
+        return local.followerStatus();
     }
 
     @Override

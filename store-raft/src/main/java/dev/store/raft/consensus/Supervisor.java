@@ -64,7 +64,7 @@ final class Supervisor {
             return null;
         }
         try {
-            DataFolder.knowByName(core.options().dataFolder());
+            DataFolder.knowByName(core.options().dataDirectory());
         } catch (IOException e) {
             return "cannot write to the data directory: " + e;
         }
@@ -123,7 +123,7 @@ final class Supervisor {
     private String removedMessage() {
         return "member \"" + core.options().self().name()
                 + "\" was removed from the cluster. To add it again, empty its data directory "
-                + core.options().dataFolder() + ", start it to join, and add it as a learner";
+                + core.options().dataDirectory() + ", start it to join, and add it as a learner";
     }
 
     private static boolean dead(LifeCycle.State state) {

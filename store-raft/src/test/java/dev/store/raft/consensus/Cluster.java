@@ -10,7 +10,7 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.keyspace.KeyRecord;
@@ -86,7 +86,7 @@ public final class Cluster implements AutoCloseable {
                 options.self(),
                 options.groupId(),
                 options.initialMembers(),
-                options.place(),
+                options.location(),
                 options.timings(),
                 new ReplicaOptions.Storage(16 << 10, 32 << 10, Duration.ofHours(1), 0),
                 options.batching());
@@ -99,7 +99,7 @@ public final class Cluster implements AutoCloseable {
                 options.self(),
                 options.groupId(),
                 options.initialMembers(),
-                options.place(),
+                options.location(),
                 options.timings(),
                 options.storage(),
                 new ReplicaOptions.Batching(64, 1, usual.maxBytes(), usual.queueOperations(), usual.queueBytes()));
@@ -144,7 +144,7 @@ public final class Cluster implements AutoCloseable {
                 self,
                 groupId,
                 initial,
-                new ReplicaOptions.Place(folder.resolve(self.name()), self.raftEndpoint()),
+                new ReplicaOptions.Location(folder.resolve(self.name()), self.raftEndpoint()),
                 new ReplicaOptions.Timings(Duration.ofMillis(500), Duration.ofMillis(1_000), Duration.ofSeconds(5)),
                 ReplicaOptions.Storage.DEFAULT,
                 ReplicaOptions.Batching.DEFAULT));
@@ -314,7 +314,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Delivers RPCs between members directly to the other replica, unless the two are partitioned. */
-    private final class Links implements Members {
+    private final class Links implements MemberClients {
         private final String from;
 
         Links(String from) {

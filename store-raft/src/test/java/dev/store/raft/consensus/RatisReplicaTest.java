@@ -227,7 +227,7 @@ class RatisReplicaTest {
                 options.self(),
                 options.groupId(),
                 options.initialMembers(),
-                options.place(),
+                options.location(),
                 timings,
                 options.storage(),
                 options.batching());
@@ -260,7 +260,7 @@ class RatisReplicaTest {
                 }
                 try {
                     MemberCalls cutOff = cluster.replica(old).localCalls();
-                    Cluster.get(cutOff.readIndex(Cluster.get(cutOff.standing())));
+                    Cluster.get(cutOff.readIndex(Cluster.get(cutOff.currentTerm())));
                     stale++;
                 } catch (StoreException e) {
                     assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER);

@@ -43,8 +43,8 @@ class ReplicationLinkTest {
                 options.self(),
                 options.groupId(),
                 options.initialMembers(),
-                new ReplicaOptions.Place(
-                        options.dataFolder(),
+                new ReplicaOptions.Location(
+                        options.dataDirectory(),
                         "127.0.0.1:" + ports.get(options.self().name())),
                 // No election may interfere, however busy the machine is.
                 new ReplicaOptions.Timings(Duration.ofSeconds(3), Duration.ofSeconds(5), Cluster.PATIENCE),

@@ -109,7 +109,7 @@ class SnapshotTest {
                 options.self(),
                 options.groupId(),
                 options.initialMembers(),
-                options.place(),
+                options.location(),
                 options.timings(),
                 new ReplicaOptions.Storage(16 << 10, 32 << 10, Duration.ofHours(1), 5),
                 options.batching());

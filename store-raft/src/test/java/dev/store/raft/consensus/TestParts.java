@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.StoredKeyspace;
@@ -22,14 +22,14 @@ final class TestParts {
     final List<Long> installed = new CopyOnWriteArrayList<>();
     final List<MapKeyspace> keyspaces = new CopyOnWriteArrayList<>();
     final TestLeases leases = new TestLeases();
-    private final Members members;
+    private final MemberClients members;
 
     /** Whether the keyspace is the real one, on RocksDB. */
     private final boolean stored;
     /** Supplies the keyspace's feature level. */
     volatile IntSupplier featureLevel = () -> 0;
 
-    TestParts(Members members, boolean stored) {
+    TestParts(MemberClients members, boolean stored) {
         this.members = members;
         this.stored = stored;
     }

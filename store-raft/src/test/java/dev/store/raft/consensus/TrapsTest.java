@@ -295,7 +295,7 @@ class TrapsTest {
                         options.self(),
                         options.groupId(),
                         options.initialMembers(),
-                        options.place(),
+                        options.location(),
                         options.timings(),
                         options.storage(),
                         new ReplicaOptions.Batching(1, 10, 1024, 20, 64 << 10)))) {
@@ -426,7 +426,7 @@ class TrapsTest {
                 options.self(),
                 options.groupId(),
                 options.initialMembers(),
-                options.place(),
+                options.location(),
                 options.timings(),
                 new ReplicaOptions.Storage(16 << 20, 32 << 10, Duration.ofHours(1), 0),
                 options.batching());

@@ -78,7 +78,7 @@ public final class DataFolder implements AutoCloseable {
 
     /** The directory that holds the log segments. */
     public static Path logFolder(ReplicaOptions options) {
-        return raftFolder(options.dataFolder())
+        return raftFolder(options.dataDirectory())
                 .resolve(options.groupId().toString())
                 .resolve("current");
     }
@@ -89,7 +89,7 @@ public final class DataFolder implements AutoCloseable {
      * @throws ReplicaException if this member may not use it
      */
     public static DataFolder open(ReplicaOptions options, Clock clock) {
-        Path folder = options.dataFolder();
+        Path folder = options.dataDirectory();
         try {
             PrivateDirectory.prepare(folder);
             FileChannel channel = lock(folder);
@@ -132,7 +132,7 @@ public final class DataFolder implements AutoCloseable {
     }
 
     private static void check(ReplicaOptions options, Clock clock) throws IOException {
-        Path folder = options.dataFolder();
+        Path folder = options.dataDirectory();
         Path file = folder.resolve(IDENTITY);
         if (!Files.exists(file)) {
             if (Files.exists(raftFolder(folder)) || Files.exists(folder.resolve("db"))) {

@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,14 +20,14 @@ public final class Leader {
     private final Supplier<RaftServer.Division> division;
     private final Leadership leadership;
     private final MemberCalls local;
-    private final Members members;
+    private final MemberClients members;
     private final LeaderCalls calls;
 
     public Leader(
             Supplier<RaftServer.Division> division,
             Leadership leadership,
             MemberCalls local,
-            Members members,
+            MemberClients members,
             ScheduledExecutorService timer) {
         this.division = division;
         this.leadership = leadership;

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.leadership;
 
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.consensus.folder.RaftIds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,20 +46,20 @@ public final class LeaderFailureDetector {
     /** The detector's access to this member and to the cluster. */
     public interface Observer {
         /** This member's follower status. */
-        Following own();
+        FollowerStatus own();
 
         /** The voters. */
         Quorum quorum();
 
         /** Another member's follower status, sampled after the call. Never throws. */
-        CompletableFuture<Following> following(String member);
+        CompletableFuture<FollowerStatus> following(String member);
 
         /**
          * Starts an election, unless the leader or the term has changed.
          *
          * @return whether an election was started
          */
-        boolean campaign(Following own);
+        boolean campaign(FollowerStatus own);
     }
 
     /**
@@ -78,9 +78,9 @@ public final class LeaderFailureDetector {
      * @return the milliseconds until a heartbeat can be overdue at the earliest; 0 if one is
      */
     public long look() {
-        Following own = observer.own();
+        FollowerStatus own = observer.own();
         if (!overdue(own)) {
-            return own.leader().isEmpty() ? overdueMs : overdueMs - own.silentMs();
+            return own.leader().isEmpty() ? overdueMs : overdueMs - own.sinceHeartbeatMs();
         }
         if (own.term() != givenUpTerm) {
             campaignIfGone(own);
@@ -88,18 +88,18 @@ public final class LeaderFailureDetector {
         return 0;
     }
 
-    private void campaignIfGone(Following own) {
+    private void campaignIfGone(FollowerStatus own) {
         Quorum quorum = observer.quorum();
         if (!quorum.all().contains(own.member()) || !refuses.test(own.leader())) {
             return;
         }
-        List<Following> missing = missing(own, quorum);
+        List<FollowerStatus> missing = missing(own, quorum);
         Set<String> names = new HashSet<>();
         missing.forEach(member -> names.add(member.member()));
         if (!quorum.reachedBy(names) || !best(missing).equals(own.member())) {
             return;
         }
-        Following now = observer.own();
+        FollowerStatus now = observer.own();
         if (!overdue(now) || !now.sameLeaderAs(own)) {
             return;
         }
@@ -110,7 +110,7 @@ public final class LeaderFailureDetector {
                 RaftIds.name(own.member()),
                 RaftIds.name(own.leader()),
                 own.term(),
-                now.silentMs());
+                now.sinceHeartbeatMs());
         if (observer.campaign(now)) {
             campaigns.incrementAndGet();
         }
@@ -121,13 +121,13 @@ public final class LeaderFailureDetector {
         return campaigns.get();
     }
 
-    private boolean overdue(Following member) {
-        return !member.leader().isEmpty() && member.silentMs() >= overdueMs;
+    private boolean overdue(FollowerStatus member) {
+        return !member.leader().isEmpty() && member.sinceHeartbeatMs() >= overdueMs;
     }
 
     /** Returns this member and the other voters that have lost contact with the same leader. */
-    private List<Following> missing(Following own, Quorum quorum) {
-        List<CompletableFuture<Following>> answers = new ArrayList<>();
+    private List<FollowerStatus> missing(FollowerStatus own, Quorum quorum) {
+        List<CompletableFuture<FollowerStatus>> answers = new ArrayList<>();
         for (String voter : quorum.all()) {
             if (!voter.equals(own.member()) && !voter.equals(own.leader())) {
                 // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC
@@ -138,9 +138,9 @@ public final class LeaderFailureDetector {
                         .exceptionally(failure -> own));
             }
         }
-        List<Following> missing = new ArrayList<>(List.of(own));
-        for (CompletableFuture<Following> answer : answers) {
-            Following other = answer.join();
+        List<FollowerStatus> missing = new ArrayList<>(List.of(own));
+        for (CompletableFuture<FollowerStatus> answer : answers) {
+            FollowerStatus other = answer.join();
             if (!other.member().equals(own.member()) && overdue(other) && other.sameLeaderAs(own)) {
                 missing.add(other);
             }
@@ -152,11 +152,11 @@ public final class LeaderFailureDetector {
      * Picks the member with the most up-to-date log. All members pick the same one, because no log grows without a
      * leader.
      */
-    private static String best(List<Following> members) {
+    private static String best(List<FollowerStatus> members) {
         return members.stream()
-                .max(Comparator.comparingLong(Following::lastTerm)
-                        .thenComparingLong(Following::lastIndex)
-                        .thenComparing(Following::member))
+                .max(Comparator.comparingLong(FollowerStatus::lastTerm)
+                        .thenComparingLong(FollowerStatus::lastIndex)
+                        .thenComparing(FollowerStatus::member))
                 .orElseThrow()
                 .member();
     }

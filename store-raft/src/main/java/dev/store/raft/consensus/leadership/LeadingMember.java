@@ -1,9 +1,9 @@
 package dev.store.raft.consensus.leadership;
 
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.leadership.LeaderCalls.Repeat;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
@@ -42,18 +42,18 @@ final class LeadingMember implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(Standing asker) {
+    public CompletableFuture<Long> readIndex(MemberTerm asker) {
         return harmless(member -> member.readIndex(asker));
     }
 
     @Override
-    public CompletableFuture<Standing> standing() {
-        return harmless(MemberCalls::standing);
+    public CompletableFuture<MemberTerm> currentTerm() {
+        return harmless(MemberCalls::currentTerm);
     }
 
     @Override
-    public CompletableFuture<Following> following() {
-        return harmless(MemberCalls::following);
+    public CompletableFuture<FollowerStatus> followerStatus() {
+        return harmless(MemberCalls::followerStatus);
     }
 
     @Override

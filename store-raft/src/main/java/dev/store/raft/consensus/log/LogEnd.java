@@ -34,13 +34,13 @@ public final class LogEnd {
                 reached = Math.max(reached, Long.parseLong(closed.group(1)));
             }
         }
-        require(options, "this member has recorded commit", CommitIndexNote.read(options.dataFolder()), reached);
+        require(options, "this member has recorded commit", CommitIndexNote.read(options.dataDirectory()), reached);
     }
 
     /** Throws if a previously known index is beyond the end of the log and the snapshots. */
     public static void require(ReplicaOptions options, String what, long index, long reached) {
         if (index > reached) {
-            throw new ReplicaException("data directory " + options.dataFolder() + ": " + what + " index " + index
+            throw new ReplicaException("data directory " + options.dataDirectory() + ": " + what + " index " + index
                     + ", but the log ends at " + reached + " (expected: at least " + index
                     + "). The log was lost or replaced: remove member \""
                     + options.self().name()

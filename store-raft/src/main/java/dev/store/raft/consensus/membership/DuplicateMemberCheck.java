@@ -2,7 +2,7 @@ package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.transport.KnownEndpoints;
 import java.time.Duration;
@@ -28,10 +28,10 @@ final class DuplicateMemberCheck {
      * latest at the timeout.
      */
     CompletableFuture<Void> requireNot(String id, String clientEndpoint) {
-        Standing none = new Standing("", 0);
-        CompletableFuture<Standing> standing;
+        MemberTerm none = new MemberTerm("", 0);
+        CompletableFuture<MemberTerm> standing;
         try {
-            standing = endpoints.exactlyAt(clientEndpoint).standing();
+            standing = endpoints.exactlyAt(clientEndpoint).currentTerm();
         } catch (RuntimeException e) {
             standing = CompletableFuture.completedFuture(none);
         }

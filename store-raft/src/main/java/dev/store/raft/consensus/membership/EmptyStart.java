@@ -1,8 +1,8 @@
 package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.GrpcErrors;
-import dev.store.raft.Following;
-import dev.store.raft.Members;
+import dev.store.raft.FollowerStatus;
+import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.folder.DataFolder;
@@ -44,7 +44,7 @@ public final class EmptyStart {
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
     private final ReplicaOptions options;
-    private final Members members;
+    private final MemberClients members;
     private final Consumer<String> restart;
 
     // Used by the starting thread, and then by the one thread that polls.
@@ -55,7 +55,7 @@ public final class EmptyStart {
     /**
      * @param restart closes and reopens the replica; receives the reason
      */
-    public EmptyStart(ReplicaOptions options, Members members, Consumer<String> restart) {
+    public EmptyStart(ReplicaOptions options, MemberClients members, Consumer<String> restart) {
         this.options = options;
         this.members = members;
         this.restart = restart;
@@ -65,7 +65,7 @@ public final class EmptyStart {
     public void beforeRatis(boolean hasSnapshot) throws IOException {
         if (options.initialMembers().size() < 2
                 || hasSnapshot
-                || !RaftIds.isName(DataFolder.raftId(options.dataFolder()))
+                || !RaftIds.isName(DataFolder.raftId(options.dataDirectory()))
                 || Folders.list(DataFolder.logFolder(options)).stream()
                         .anyMatch(file -> file.getFileName().toString().startsWith("log_"))) {
             return;
@@ -121,28 +121,28 @@ public final class EmptyStart {
     }
 
     private void becomeReplacement() throws IOException {
-        DataFolder.assignFreshId(options.dataFolder());
+        DataFolder.assignFreshId(options.dataDirectory());
         LOG.warn(
                 "data directory {} is empty, but the cluster already exists: joining as a replacement for member {}. If this is"
                         + " unexpected, check that node.data is correct and mounted",
-                options.dataFolder(),
+                options.dataDirectory(),
                 options.self().name());
     }
 
     private Verdict ask() {
-        Map<PeerAddress, CompletableFuture<Following>> calls = new LinkedHashMap<>();
+        Map<PeerAddress, CompletableFuture<FollowerStatus>> calls = new LinkedHashMap<>();
         for (PeerAddress other : options.initialMembers()) {
             if (!other.name().equals(options.self().name())) {
                 calls.put(other, call(other));
             }
         }
-        List<Following> responses = new ArrayList<>();
+        List<FollowerStatus> responses = new ArrayList<>();
         boolean enforcesAccess = false;
-        for (Map.Entry<PeerAddress, CompletableFuture<Following>> call : calls.entrySet()) {
+        for (Map.Entry<PeerAddress, CompletableFuture<FollowerStatus>> call : calls.entrySet()) {
             try {
                 responses.add(call.getValue().join());
             } catch (CompletionException e) {
-                enforcesAccess |= GrpcErrors.fromGrpc(e).details().containsKey(Members.UNKNOWN_CALLER);
+                enforcesAccess |= GrpcErrors.fromGrpc(e).details().containsKey(MemberClients.UNKNOWN_CALLER);
                 // The member may just be starting. A backoff would delay the first calls of the new cluster.
                 members.disconnect(call.getKey().clientEndpoint());
             }
@@ -154,10 +154,10 @@ public final class EmptyStart {
                         options.self().name(), options.initialMembers().size(), responses);
     }
 
-    private CompletableFuture<Following> call(PeerAddress other) {
+    private CompletableFuture<FollowerStatus> call(PeerAddress other) {
         try {
             return members.at(other.clientEndpoint())
-                    .following()
+                    .followerStatus()
                     .copy()
                     .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.membership;
 
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.replication.Appenders;
 import java.util.Collection;
@@ -89,8 +89,8 @@ public final class FounderRules {
      * @param founders the number of founding members, including this one
      * @param responses from the other founding members, as far as they responded
      */
-    static Verdict evaluate(String self, int founders, Collection<Following> responses) {
-        List<Following> withLog =
+    static Verdict evaluate(String self, int founders, Collection<FollowerStatus> responses) {
+        List<FollowerStatus> withLog =
                 responses.stream().filter(other -> other.lastIndex() >= 0).toList();
         if (withLog.stream().anyMatch(other -> !other.mayStartEmpty().contains(self))) {
             return Verdict.REPLACEMENT;
@@ -106,7 +106,7 @@ public final class FounderRules {
     }
 
     /** Only the leader knows what it has received, so its own response must be among the others. */
-    private static boolean hasConfirmedLeader(int founders, List<Following> responses) {
+    private static boolean hasConfirmedLeader(int founders, List<FollowerStatus> responses) {
         // This many members, with the leader, intersect every majority even without the asking node.
         int needed = founders - founders / 2;
         return responses.stream()

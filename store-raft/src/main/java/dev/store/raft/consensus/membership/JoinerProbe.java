@@ -3,9 +3,9 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.PeerAddress;
-import dev.store.raft.Standing;
 import dev.store.raft.consensus.folder.RaftIds;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +20,9 @@ final class JoinerProbe {
 
     private static final long PAUSE_MS = 100;
 
-    private final Members members;
+    private final MemberClients members;
 
-    JoinerProbe(Members members) {
+    JoinerProbe(MemberClients members) {
         this.members = members;
     }
 
@@ -34,9 +34,9 @@ final class JoinerProbe {
     }
 
     private void ask(PeerAddress joiner, long deadline, CompletableFuture<RaftPeerId> id) {
-        CompletableFuture<Standing> standing;
+        CompletableFuture<MemberTerm> standing;
         try {
-            standing = members.at(joiner.clientEndpoint()).standing();
+            standing = members.at(joiner.clientEndpoint()).currentTerm();
         } catch (RuntimeException e) {
             standing = CompletableFuture.failedFuture(e);
         }

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
@@ -146,7 +146,7 @@ final class QuorumLoss {
     }
 
     /** Describes the problem if a node with another Raft id responds at a voter's address; otherwise empty. */
-    private static String trouble(RaftPeer voter, Following following) {
+    private static String trouble(RaftPeer voter, FollowerStatus following) {
         if (!following.member().equals(voter.getId().toString())
                 && RaftIds.name(following.member()).equals(RaftIds.name(voter.getId()))
                 && following.lastIndex() < 0) {

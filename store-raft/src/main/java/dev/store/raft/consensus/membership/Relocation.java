@@ -65,7 +65,7 @@ final class Relocation {
                 .orElse(Endpoints.of(options.self()));
         this.listed = OwnEndpoints.listed(options);
         this.before = listed.get(raft.self().toString());
-        this.noted = OwnEndpoints.read(options.dataFolder());
+        this.noted = OwnEndpoints.read(options.dataDirectory());
         this.elsewhere = before != null && !before.equals(here) && !new OwnEndpoints(here, before).equals(noted);
         this.moved = elsewhere && (noted != null || settingsAreTold(listed.size()));
     }
@@ -115,7 +115,7 @@ final class Relocation {
             StoreException failure = GrpcErrors.fromGrpc(e);
             if (failure.code() == ErrorCode.MEMBER_EXISTS) {
                 throw new ReplicaException(
-                        "data directory " + options.dataFolder() + ": " + failure.getMessage()
+                        "data directory " + options.dataDirectory() + ": " + failure.getMessage()
                                 + ", so one of the two directories is a copy (expected: the other node is"
                                 + " stopped, if this node is to be the member). To create a separate"
                                 + " cluster, save a snapshot (store snapshot save) and restore it under"
@@ -199,7 +199,7 @@ final class Relocation {
             return;
         }
         try {
-            now.write(options.dataFolder());
+            now.write(options.dataDirectory());
             noted = now;
         } catch (IOException e) {
             LOG.warn("cannot record the address of this member: {}", e.toString());

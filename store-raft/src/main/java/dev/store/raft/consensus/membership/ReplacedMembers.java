@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.GrpcErrors;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.folder.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
 import java.util.List;
@@ -113,12 +113,12 @@ final class ReplacedMembers {
         });
     }
 
-    private CompletableFuture<Standing> standing(RaftPeer member) {
-        Standing none = new Standing(member.getId().toString(), 0);
+    private CompletableFuture<MemberTerm> standing(RaftPeer member) {
+        MemberTerm none = new MemberTerm(member.getId().toString(), 0);
         try {
             return raft.endpoints()
                     .exactlyAt(raft.endpoints().of(member).client())
-                    .standing()
+                    .currentTerm()
                     .copy()
                     .completeOnTimeout(none, ANSWER_MS, TimeUnit.MILLISECONDS)
                     .exceptionally(failure -> none);

@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.membership;
 
-import dev.store.raft.Members;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberClients;
+import dev.store.raft.MemberTerm;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -21,10 +21,10 @@ public final class VoterProbe {
     /** The timeout of a probe. It is longer than a GC pause, and short enough for an operator to wait for. */
     static final Duration LIMIT = Duration.ofMillis(1_500);
 
-    private final Members members;
+    private final MemberClients members;
     private final RaftPeerId self;
 
-    public VoterProbe(Members members, RaftPeerId self) {
+    public VoterProbe(MemberClients members, RaftPeerId self) {
         this.members = members;
         this.self = self;
     }
@@ -56,9 +56,9 @@ public final class VoterProbe {
             return CompletableFuture.completedFuture(false);
         }
         String id = peer.getId().toString();
-        CompletableFuture<Standing> standing;
+        CompletableFuture<MemberTerm> standing;
         try {
-            standing = members.at(peer.getClientAddress()).standing();
+            standing = members.at(peer.getClientAddress()).currentTerm();
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(false);
         }

@@ -2,10 +2,10 @@ package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Members;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberClients;
+import dev.store.raft.MemberTerm;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,21 +18,21 @@ import org.apache.ratis.server.protocol.TermIndex;
 /** Reads the current term and the follower status of this member and of other members. */
 public final class Voters {
     private final Supplier<RaftServer.Division> division;
-    private final Members members;
+    private final MemberClients members;
 
-    public Voters(Supplier<RaftServer.Division> division, Members members) {
+    public Voters(Supplier<RaftServer.Division> division, MemberClients members) {
         this.division = division;
         this.members = members;
     }
 
     /** This member's current term. */
-    public Standing own() {
+    public MemberTerm own() {
         RaftServer.Division raft = division.get();
-        return new Standing(raft.getId().toString(), raft.getInfo().getCurrentTerm());
+        return new MemberTerm(raft.getId().toString(), raft.getInfo().getCurrentTerm());
     }
 
     /** This member's follower status. */
-    public Following ownFollowing() {
+    public FollowerStatus ownFollowing() {
         RaftServer.Division raft = division.get();
         String member = raft.getId().toString();
         long term = raft.getInfo().getCurrentTerm();
@@ -41,7 +41,7 @@ public final class Voters {
         RaftPeerId leader = raft.getInfo().getLeaderId();
         boolean follows = raft.getInfo().isFollower() && leader != null && !leader.equals(raft.getId());
         boolean silent = follows && info.getOutstandingOp() == 0;
-        return new Following(
+        return new FollowerStatus(
                 member,
                 term,
                 follows ? leader.toString() : "",
@@ -54,13 +54,13 @@ public final class Voters {
      * Another member's term, sampled after the call. The future fails with {@link StoreException}; the method never
      * throws.
      */
-    public CompletableFuture<Standing> standing(String name) {
-        return ask(name, MemberCalls::standing);
+    public CompletableFuture<MemberTerm> standing(String name) {
+        return ask(name, MemberCalls::currentTerm);
     }
 
     /** Another member's follower status, sampled after the call. It fails like {@link #standing}. */
-    public CompletableFuture<Following> following(String name) {
-        return ask(name, MemberCalls::following);
+    public CompletableFuture<FollowerStatus> following(String name) {
+        return ask(name, MemberCalls::followerStatus);
     }
 
     private <T> CompletableFuture<T> ask(String name, Function<MemberCalls, CompletableFuture<T>> call) {

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.proposal;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.TracedChanges;
+import dev.store.raft.WriteTraceListener;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LogBatch;
@@ -76,14 +76,14 @@ public final class PendingBatch {
     }
 
     /** Reports the timings of the traced commands. Reports nothing for an entry that was never applied. */
-    void tell(TracedChanges observer) {
+    void tell(WriteTraceListener observer) {
         if (committedAt == 0) {
             return;
         }
         long now = System.nanoTime();
         for (Waiting one : waiting) {
             if (one.trace() != null) {
-                observer.applied(one.trace(), new TracedChanges.Steps(one.queuedAt(), submittedAt, committedAt, now));
+                observer.applied(one.trace(), new WriteTraceListener.Steps(one.queuedAt(), submittedAt, committedAt, now));
             }
         }
     }

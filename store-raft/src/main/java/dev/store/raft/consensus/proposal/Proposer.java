@@ -3,7 +3,7 @@ package dev.store.raft.consensus.proposal;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.TracedChanges;
+import dev.store.raft.WriteTraceListener;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -67,7 +67,7 @@ public final class Proposer implements AutoCloseable {
     private boolean closed;
     private long lastWallTimeMs;
     private final Thread thread;
-    private volatile @Nullable TracedChanges traced;
+    private volatile @Nullable WriteTraceListener traced;
 
     /**
      * The dependencies of a proposer.
@@ -114,7 +114,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     /** Sets the listener for the timings of traced writes. */
-    public void trace(TracedChanges observer) {
+    public void trace(WriteTraceListener observer) {
         traced = observer;
     }
 
@@ -298,7 +298,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void finished(PendingBatch batch) {
-        TracedChanges observer = traced;
+        WriteTraceListener observer = traced;
         if (observer != null) {
             batch.tell(observer);
         }

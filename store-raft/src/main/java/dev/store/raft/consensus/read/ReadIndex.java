@@ -2,7 +2,7 @@ package dev.store.raft.consensus.read;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.leadership.Quorum;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public final class ReadIndex {
 
     private final String self;
     private final Supplier<@Nullable Lead> lead;
-    private final Function<String, CompletableFuture<Standing>> voters;
+    private final Function<String, CompletableFuture<MemberTerm>> voters;
     private final Supplier<CompletableFuture<?>> log;
     private final ScheduledExecutorService timer;
     private final Executor replies;
@@ -95,7 +95,7 @@ public final class ReadIndex {
     public ReadIndex(
             String self,
             Supplier<@Nullable Lead> lead,
-            Function<String, CompletableFuture<Standing>> voters,
+            Function<String, CompletableFuture<MemberTerm>> voters,
             Supplier<CompletableFuture<?>> log,
             ScheduledExecutorService timer,
             Executor replies,
@@ -113,7 +113,7 @@ public final class ReadIndex {
      * Completes with a read index for all reads that were waiting when the requester sampled its term, or fails with
      * {@code NO_LEADER}.
      */
-    public CompletableFuture<Long> readIndex(Standing asker) {
+    public CompletableFuture<Long> readIndex(MemberTerm asker) {
         Lead now = lead.get();
         boolean proven =
                 now != null && asker.term() == now.term() && now.quorum().reachedBy(List.of(self, asker.member()));
@@ -208,7 +208,7 @@ public final class ReadIndex {
         return chosen;
     }
 
-    private void answered(Asked asked, String voter, @Nullable Standing standing) {
+    private void answered(Asked asked, String voter, @Nullable MemberTerm standing) {
         Round next;
         synchronized (lock) {
             underWay.remove(voter, asked);
@@ -226,8 +226,8 @@ public final class ReadIndex {
     }
 
     /** Counts a voter's response, and returns the round that needs more calls, if any. */
-    private @Nullable Round confirmed(Round running, String voter, Standing standing) {
-        if (!standing.equals(new Standing(voter, running.lead.term()))) {
+    private @Nullable Round confirmed(Round running, String voter, MemberTerm standing) {
+        if (!standing.equals(new MemberTerm(voter, running.lead.term()))) {
             return null;
         }
         running.confirmed.add(voter);

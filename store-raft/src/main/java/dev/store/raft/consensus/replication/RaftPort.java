@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.replication;
 
+import dev.store.raft.MemberClients;
 import dev.store.raft.MemberTls;
-import dev.store.raft.Members;
 import dev.store.raft.NamedThreads;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
@@ -75,11 +75,11 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     /** Whether the division has a log. */
     private volatile boolean started;
 
-    public RaftPort(ReplicaOptions options, Path raftFolder, Appenders appenders, StateMachine machine, Members others)
+    public RaftPort(ReplicaOptions options, Path raftFolder, Appenders appenders, StateMachine machine, MemberClients others)
             throws IOException {
         this.endpoints = new KnownEndpoints(others);
         this.groupId = RaftGroupId.valueOf(options.groupId());
-        this.self = RaftPeerId.valueOf(DataFolder.raftId(options.dataFolder()));
+        this.self = RaftPeerId.valueOf(DataFolder.raftId(options.dataDirectory()));
         // A joining node starts as the only learner of a private configuration, so it never starts an election. It
         // learns the real members from the leader's log. With Ratis' empty group it would be a follower, start an
         // election when it loses the leader, and be ordered to shut down.

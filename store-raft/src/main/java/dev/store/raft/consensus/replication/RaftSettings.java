@@ -43,7 +43,7 @@ public final class RaftSettings {
     }
 
     private static void transport(RaftProperties p, ReplicaOptions options) {
-        String endpoint = options.place().raftListen();
+        String endpoint = options.location().raftListen();
         int colon = endpoint.lastIndexOf(':');
         GrpcConfigKeys.Server.setHost(p, endpoint.substring(0, colon));
         GrpcConfigKeys.Server.setPort(p, Integer.parseInt(endpoint.substring(colon + 1)));

@@ -45,7 +45,7 @@ public final class RestoredCluster {
         this.clusterId = options.groupId().toString();
         this.clock = clock;
         this.clusterOfState = clusterOfState;
-        this.begun = !Files.exists(options.dataFolder().resolve(MARK));
+        this.begun = !Files.exists(options.dataDirectory().resolve(MARK));
     }
 
     /** Writes the marker file into the data directory of a founding member. */

@@ -93,7 +93,7 @@ public final class SnapshotWriter {
                     ErrorCode.NOT_READY,
                     "snapshot not written: this member has no state yet; try again when it is ready");
         }
-        Path linked = options.dataFolder().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
+        Path linked = options.dataDirectory().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
         try (SnapshotPins.Pin pin = snapshots.pins().pin(snapshot.position())) {
             // Use private hard links, because a newer snapshot may replace this one meanwhile.
             Folders.delete(linked);

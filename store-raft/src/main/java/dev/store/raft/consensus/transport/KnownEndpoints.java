@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.transport;
 
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,8 +14,8 @@ import org.apache.ratis.protocol.RaftPeerId;
  * change that. So other sources override a member's address until the configuration changes it. These are the member's
  * own announcement and, if this member was moved, this member's settings.
  */
-public final class KnownEndpoints implements Members {
-    private final Members direct;
+public final class KnownEndpoints implements MemberClients {
+    private final MemberClients direct;
     private final Map<RaftPeerId, Move> moves = new ConcurrentHashMap<>();
     /** Maps the client endpoints in the configuration to the current ones. */
     private volatile Map<String, String> clients = Map.of();
@@ -32,7 +32,7 @@ public final class KnownEndpoints implements Members {
     /**
      * @param direct provides the client for an exact address
      */
-    public KnownEndpoints(Members direct) {
+    public KnownEndpoints(MemberClients direct) {
         this.direct = direct;
     }
 

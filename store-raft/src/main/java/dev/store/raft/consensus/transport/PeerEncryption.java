@@ -53,7 +53,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
     }
 
     private Encrypted encrypted(long generation) {
-        SslContext context = context(SslContextBuilder.forServer(tls.key()).clientAuth(ClientAuth.REQUIRE));
+        SslContext context = context(SslContextBuilder.forServer(tls.keyManager()).clientAuth(ClientAuth.REQUIRE));
         return new Encrypted(generation, context, InternalProtocolNegotiators.serverTls(context));
     }
 
@@ -69,7 +69,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
 
     /** Whether other members may connect without TLS. */
     boolean takesPlain() {
-        return tls.takesPlain();
+        return tls.acceptsPlaintext();
     }
 
     /** Adds the server side of TLS to a connection that is not gRPC's, with the same checks. */
@@ -80,13 +80,13 @@ public final class PeerEncryption implements ProtocolNegotiator {
 
     /** The TLS context for outgoing connections; null if they use plaintext. */
     public @Nullable SslContext dialing() {
-        return tls.dials() ? context(SslContextBuilder.forClient().keyManager(tls.key())) : null;
+        return tls.dialsWithTls() ? context(SslContextBuilder.forClient().keyManager(tls.keyManager())) : null;
     }
 
     private SslContext context(SslContextBuilder builder) {
         try {
             return GrpcSslContexts.configure(builder, SslProvider.JDK)
-                    .trustManager(tls.members())
+                    .trustManager(tls.trustManager())
                     .protocols("TLSv1.3", "TLSv1.2")
                     .sessionTimeout(SESSION_SECONDS)
                     .build();
@@ -131,7 +131,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
                 return;
             }
             boolean speaksTls = SslHandler.isEncrypted(bytes, false);
-            if (!speaksTls && !tls.takesPlain()) {
+            if (!speaksTls && !tls.acceptsPlaintext()) {
                 bytes.skipBytes(bytes.readableBytes());
                 var unused = context.close();
                 return;
@@ -150,7 +150,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
     @SuppressWarnings("FutureReturnValueIgnored")
     private void watch(Channel channel) {
         SslHandler handshake = channel.pipeline().get(SslHandler.class);
-        MemberTls.Connection connection = tls.begins("raft " + channel.remoteAddress(), () -> {
+        MemberTls.Connection connection = tls.onAccepted("raft " + channel.remoteAddress(), () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             var unused = first == null ? channel.close() : first.close();
@@ -162,6 +162,6 @@ public final class PeerEncryption implements ProtocolNegotiator {
                 connection.refused(done.cause());
             }
         });
-        channel.closeFuture().addListener(closed -> connection.ended());
+        channel.closeFuture().addListener(closed -> connection.closed());
     }
 }

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,17 +18,17 @@ class LeaderFailureDetectorTest {
     private static final long TERM = 7;
     private static final long OVERDUE = 300;
 
-    private final Map<String, Following> others = new HashMap<>();
+    private final Map<String, FollowerStatus> others = new HashMap<>();
     private final List<String> portsTried = new ArrayList<>();
     private final Set<String> refusing = new HashSet<>(Set.of("n1"));
-    private final List<Following> campaigns = new ArrayList<>();
-    private Following own = silent("n2", OVERDUE);
+    private final List<FollowerStatus> campaigns = new ArrayList<>();
+    private FollowerStatus own = silent("n2", OVERDUE);
     private Quorum quorum = new Quorum(Set.of("n1", "n2", "n3"), Set.of());
 
     private final LeaderFailureDetector watch = new LeaderFailureDetector(
             new LeaderFailureDetector.Observer() {
                 @Override
-                public Following own() {
+                public FollowerStatus own() {
                     return own;
                 }
 
@@ -38,13 +38,13 @@ class LeaderFailureDetectorTest {
                 }
 
                 @Override
-                public CompletableFuture<Following> following(String member) {
-                    Following answer = others.get(member);
+                public CompletableFuture<FollowerStatus> following(String member) {
+                    FollowerStatus answer = others.get(member);
                     return answer == null ? new CompletableFuture<>() : CompletableFuture.completedFuture(answer);
                 }
 
                 @Override
-                public boolean campaign(Following member) {
+                public boolean campaign(FollowerStatus member) {
                     return campaigns.add(member);
                 }
             },
@@ -54,12 +54,12 @@ class LeaderFailureDetectorTest {
             },
             Duration.ofMillis(500));
 
-    private static Following silent(String member, long silentMs) {
-        return new Following(member, TERM, "n1", silentMs, TERM, 40);
+    private static FollowerStatus silent(String member, long silentMs) {
+        return new FollowerStatus(member, TERM, "n1", silentMs, TERM, 40);
     }
 
-    private static Following withLog(String member, long lastTerm, long lastIndex) {
-        return new Following(member, TERM, "n1", OVERDUE, lastTerm, lastIndex);
+    private static FollowerStatus withLog(String member, long lastTerm, long lastIndex) {
+        return new FollowerStatus(member, TERM, "n1", OVERDUE, lastTerm, lastIndex);
     }
 
     @Test
@@ -115,9 +115,9 @@ class LeaderFailureDetectorTest {
 
     @Test
     void whoFollowsAnotherLeaderOrIsInAnotherTermDoesNotMissThisOne() {
-        others.put("n3", new Following("n3", TERM, "n2", OVERDUE, TERM, 40));
+        others.put("n3", new FollowerStatus("n3", TERM, "n2", OVERDUE, TERM, 40));
         watch.look();
-        others.put("n3", new Following("n3", TERM + 1, "n1", OVERDUE, TERM, 40));
+        others.put("n3", new FollowerStatus("n3", TERM + 1, "n1", OVERDUE, TERM, 40));
         watch.look();
 
         assertThat(campaigns).isEmpty();

@@ -2,16 +2,16 @@ package dev.store.raft.consensus.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.consensus.membership.FounderRules.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link FounderRules}. */
 class FounderRulesTest {
-    private static final Following LEADER = new Following("n1", 1, "", 0, 1, 5, List.of("me"));
-    private static final Following FOLLOWER = new Following("n2", 1, "n1", 0, 1, 5, List.of("me"));
-    private static final Following EMPTY = new Following("n3", 0, "", 0, 0, -1);
+    private static final FollowerStatus LEADER = new FollowerStatus("n1", 1, "", 0, 1, 5, List.of("me"));
+    private static final FollowerStatus FOLLOWER = new FollowerStatus("n2", 1, "n1", 0, 1, 5, List.of("me"));
+    private static final FollowerStatus EMPTY = new FollowerStatus("n3", 0, "", 0, 0, -1);
 
     @Test
     void withoutAnyLogNothingIsDecided() {
@@ -36,19 +36,19 @@ class FounderRulesTest {
 
     @Test
     void electionInAClusterWithoutWritesIsWaitedFor() {
-        Following candidate = new Following("n2", 1, "", 0, 1, 0, List.of("me"));
+        FollowerStatus candidate = new FollowerStatus("n2", 1, "", 0, 1, 0, List.of("me"));
         assertThat(verdict(3, LEADER, candidate)).isEqualTo(Verdict.INCONCLUSIVE);
     }
 
     @Test
     void oneObjectionMakesAReplacement() {
-        Following objects = FOLLOWER.withMayStartEmpty(List.of());
+        FollowerStatus objects = FOLLOWER.withMayStartEmpty(List.of());
         assertThat(verdict(3, objects)).isEqualTo(Verdict.REPLACEMENT);
         assertThat(verdict(3, objects, EMPTY)).isEqualTo(Verdict.REPLACEMENT);
         assertThat(verdict(5, LEADER, FOLLOWER, FOLLOWER, objects)).isEqualTo(Verdict.REPLACEMENT);
     }
 
-    private static Verdict verdict(int founders, Following... responses) {
+    private static Verdict verdict(int founders, FollowerStatus... responses) {
         return FounderRules.evaluate("me", founders, List.of(responses));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.Cluster;
 import dev.store.raft.consensus.leadership.Quorum;
 import java.time.Duration;
@@ -35,13 +35,13 @@ class ReadIndexTest {
     private final ReadIndex readIndex =
             new ReadIndex("n1", () -> lead, this::ask, this::append, timer, Runnable::run, Duration.ofSeconds(1));
 
-    private record Call(String voter, CompletableFuture<Standing> answer) {
+    private record Call(String voter, CompletableFuture<MemberTerm> answer) {
         void confirms() {
-            answer.complete(new Standing(voter, TERM));
+            answer.complete(new MemberTerm(voter, TERM));
         }
     }
 
-    private CompletableFuture<Standing> ask(String voter) {
+    private CompletableFuture<MemberTerm> ask(String voter) {
         Call call = new Call(voter, new CompletableFuture<>());
         calls.add(call);
         return call.answer;
@@ -78,7 +78,7 @@ class ReadIndexTest {
 
     @Test
     void ofThreeTheAskingFollowerInTheLeadersTermIsProofEnough() {
-        assertThat(readIndex.readIndex(new Standing("n3", TERM))).isCompletedWithValue(41L);
+        assertThat(readIndex.readIndex(new MemberTerm("n3", TERM))).isCompletedWithValue(41L);
         assertThat(calls).isEmpty();
     }
 
@@ -86,7 +86,7 @@ class ReadIndexTest {
     void anAskerInAnotherTermProvesNothing() {
         for (long term : new long[] {TERM - 1, TERM + 1}) {
             calls.clear();
-            CompletableFuture<Long> read = readIndex.readIndex(new Standing("n3", term));
+            CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n3", term));
 
             assertThat(read).isNotDone();
             call(0).confirms();
@@ -96,7 +96,7 @@ class ReadIndexTest {
 
     @Test
     void theLeadersOwnReadersNeedAnother() {
-        CompletableFuture<Long> read = readIndex.readIndex(new Standing("n1", TERM));
+        CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n1", TERM));
 
         assertThat(read).isNotDone();
         call(0).confirms();
@@ -106,7 +106,7 @@ class ReadIndexTest {
     @Test
     void anAskerWhoDoesNotVoteProvesNothing() {
         stopTime();
-        CompletableFuture<Long> read = readIndex.readIndex(new Standing("learner", TERM));
+        CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("learner", TERM));
 
         assertThat(read).isNotDone();
         assertThat(calls).hasSize(1);
@@ -117,7 +117,7 @@ class ReadIndexTest {
         stopTime();
         lead = new ReadIndex.Lead(TERM, 41, FIVE);
 
-        CompletableFuture<Long> read = readIndex.readIndex(new Standing("n3", TERM));
+        CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n3", TERM));
 
         assertThat(calls).hasSize(2);
         call(0).confirms();
@@ -130,7 +130,7 @@ class ReadIndexTest {
     void whileMembersChangeBothMajoritiesMustConfirm() {
         lead = new ReadIndex.Lead(TERM, 41, new Quorum(Set.of("n1", "n4", "n5"), Set.of("n1", "n2", "n3")));
 
-        CompletableFuture<Long> read = readIndex.readIndex(new Standing("n2", TERM));
+        CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n2", TERM));
         assertThat(read).isNotDone();
         calls.stream().filter(call -> THREE.voters().contains(call.voter())).forEach(Call::confirms);
         assertThat(read).isNotDone();
@@ -193,8 +193,8 @@ class ReadIndexTest {
     @Test
     void anAnswerUnderAnotherNameOrOfALaterTermProvesNothing() {
         CompletableFuture<Long> read = readIndex.prove();
-        call(0).answer().complete(new Standing("stranger", TERM));
-        call(1).answer().complete(new Standing(call(1).voter(), TERM + 1));
+        call(0).answer().complete(new MemberTerm("stranger", TERM));
+        call(1).answer().complete(new MemberTerm(call(1).voter(), TERM + 1));
 
         assertThat(read).isNotDone();
         call(2).confirms();
@@ -219,7 +219,7 @@ class ReadIndexTest {
         lead = null;
 
         assertThat(failure(readIndex.prove())).isEqualTo(ErrorCode.NO_LEADER);
-        assertThat(failure(readIndex.readIndex(new Standing("n2", TERM)))).isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(failure(readIndex.readIndex(new MemberTerm("n2", TERM)))).isEqualTo(ErrorCode.NO_LEADER);
         assertThat(calls).isEmpty();
     }
 

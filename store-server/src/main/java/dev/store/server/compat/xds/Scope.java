@@ -29,7 +29,7 @@ record Scope(Viewer viewer, String principal, List<String> roles, String listen,
         return new Scope(
                 viewer,
                 caller.principal(),
-                caller.proof().roles(),
+                caller.claims().roles(),
                 Bootstrap.listen(Viewer.said(node, "listen")).toString(),
                 node
                         .getMetadata()

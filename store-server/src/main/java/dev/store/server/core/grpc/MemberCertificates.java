@@ -39,7 +39,7 @@ final class MemberCertificates extends ServerTransportFilter implements ServerIn
         SslHandler encryption = connection.pipeline().get(SslHandler.class);
         if (encryption == null) {
             // A member that has not been switched to TLS yet. It is accepted as long as the TLS mode allows plain text.
-            return tls.takesPlain();
+            return tls.acceptsPlaintext();
         }
         return tls.isMember(encryption.engine().getSession());
     }

@@ -2,7 +2,7 @@ package dev.store.server.core.peer;
 
 import dev.store.api.Limits;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.grpc.SocketBuffers;
 import dev.store.server.core.tls.NodeTls;
@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC clients for calls to other members, with one connection per endpoint. */
-public final class GrpcMembers implements Members, AutoCloseable {
+public final class GrpcMembers implements MemberClients, AutoCloseable {
     /** The largest result of a write, and the fields around it. */
     private static final int MAX_ANSWER_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
 

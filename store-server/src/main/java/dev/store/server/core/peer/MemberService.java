@@ -5,7 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeepAliveReply;
@@ -58,7 +58,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     }
 
     private CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
-        return calls.readIndex(new Standing(request.getMember(), request.getTerm()))
+        return calls.readIndex(new MemberTerm(request.getMember(), request.getTerm()))
                 .thenApply(
                         index -> ReadIndexResponse.newBuilder().setIndex(index).build());
     }
@@ -69,7 +69,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     }
 
     private CompletableFuture<StandingResponse> standing() {
-        return calls.standing().thenApply(standing -> StandingResponse.newBuilder()
+        return calls.currentTerm().thenApply(standing -> StandingResponse.newBuilder()
                 .setMember(standing.member())
                 .setTerm(standing.term())
                 .build());
@@ -90,11 +90,11 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void following(FollowingRequest request, StreamObserver<FollowingResponse> call) {
-        Replies.answer(call, () -> calls.following().thenApply(following -> FollowingResponse.newBuilder()
+        Replies.answer(call, () -> calls.followerStatus().thenApply(following -> FollowingResponse.newBuilder()
                 .setMember(following.member())
                 .setTerm(following.term())
                 .setLeader(following.leader())
-                .setSilentMs(following.silentMs())
+                .setSilentMs(following.sinceHeartbeatMs())
                 .setLastTerm(following.lastTerm())
                 .setLastIndex(following.lastIndex())
                 .addAllMayStartEmpty(following.mayStartEmpty())
@@ -129,7 +129,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
         // Members of older versions expect the Raft peer id in the field where clients get the member name.
         Replies.answer(call, () -> calls.status()
-                .thenCombine(calls.standing(), (status, standing) -> figures.apply(status).toBuilder()
+                .thenCombine(calls.currentTerm(), (status, standing) -> figures.apply(status).toBuilder()
                         .setName(standing.member())
                         .build()));
     }

@@ -9,9 +9,9 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -92,7 +92,7 @@ final class RemoteMember implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(Standing asker) {
+    public CompletableFuture<Long> readIndex(MemberTerm asker) {
         ReadIndexRequest request = ReadIndexRequest.newBuilder()
                 .setMember(asker.member())
                 .setTerm(asker.term())
@@ -104,7 +104,7 @@ final class RemoteMember implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<Standing> standing() {
+    public CompletableFuture<MemberTerm> currentTerm() {
         StandingRequest request = StandingRequest.getDefaultInstance();
         CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setStanding(request));
         return streamed != null
@@ -112,15 +112,15 @@ final class RemoteMember implements MemberCalls {
                 : reading(within(timeouts.readTimeout()).standing(request), RemoteMember::toStanding);
     }
 
-    private static Standing toStanding(StandingResponse response) {
-        return new Standing(response.getMember(), response.getTerm());
+    private static MemberTerm toStanding(StandingResponse response) {
+        return new MemberTerm(response.getMember(), response.getTerm());
     }
 
     @Override
-    public CompletableFuture<Following> following() {
+    public CompletableFuture<FollowerStatus> followerStatus() {
         return reading(
                 within(timeouts.readTimeout()).following(FollowingRequest.getDefaultInstance()),
-                answer -> new Following(
+                answer -> new FollowerStatus(
                         answer.getMember(),
                         answer.getTerm(),
                         answer.getLeader(),

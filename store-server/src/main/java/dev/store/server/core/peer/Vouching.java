@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.server.core.peer.v1.VouchRequest;
 import dev.store.server.core.peer.v1.VouchResponse;
 import dev.store.server.core.peer.v1.VoucherGrpc;
@@ -114,7 +114,7 @@ public final class Vouching implements ServerInterceptor {
                                 : "member \"" + member + "\" did not confirm that it made this call")
                         + " (expected: a member of this cluster; to admit a member that has moved, run"
                         + " `store access mode observe`)",
-                Map.of(Members.UNKNOWN_CALLER, "true"),
+                Map.of(MemberClients.UNKNOWN_CALLER, "true"),
                 null);
     }
 }

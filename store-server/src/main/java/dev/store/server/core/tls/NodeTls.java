@@ -183,7 +183,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
 
     /** The TLS context for connecting to other members; null if those connections use plain text. */
     public @Nullable SslContext dialing() {
-        return dials() ? contexts.dialing : null;
+        return dialsWithTls() ? contexts.dialing : null;
     }
 
     /** The certificate that authenticates the client of a connection; null if there is none. */
@@ -288,12 +288,12 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     @Override
-    public boolean dials() {
+    public boolean dialsWithTls() {
         return settings.mode().dials();
     }
 
     @Override
-    public boolean takesPlain() {
+    public boolean acceptsPlaintext() {
         return settings.mode().takesPlain();
     }
 
@@ -303,17 +303,17 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     @Override
-    public X509ExtendedKeyManager key() {
+    public X509ExtendedKeyManager keyManager() {
         return key;
     }
 
     @Override
-    public X509ExtendedTrustManager members() {
+    public X509ExtendedTrustManager trustManager() {
         return members;
     }
 
     @Override
-    public Connection begins(String from, Runnable end) {
+    public Connection onAccepted(String from, Runnable end) {
         return connections.begins(from, end);
     }
 

@@ -33,7 +33,7 @@ final class PlainOrTls extends OptionalSslHandler {
     protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext tls) {
         Channel channel = context.channel();
         SslHandler handler = tls.newHandler(context.alloc(), handshakes);
-        MemberTls.Connection connection = connections.begins(String.valueOf(channel.remoteAddress()), () -> {
+        MemberTls.Connection connection = connections.onAccepted(String.valueOf(channel.remoteAddress()), () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             var unused = first == null ? channel.close() : first.close();
@@ -45,12 +45,12 @@ final class PlainOrTls extends OptionalSslHandler {
                 connection.refused(done.cause());
             }
         });
-        channel.closeFuture().addListener(closed -> connection.ended());
+        channel.closeFuture().addListener(closed -> connection.closed());
         return handler;
     }
 
     @Override
     protected @Nullable ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-        return connections.takesPlain() ? null : new PlainRefused();
+        return connections.acceptsPlaintext() ? null : new PlainRefused();
     }
 }

@@ -95,7 +95,7 @@ final class TlsConnections {
         }
 
         @Override
-        public void ended() {
+        public void closed() {
             ends(this);
             established.remove(this);
         }

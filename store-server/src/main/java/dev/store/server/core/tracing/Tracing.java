@@ -1,7 +1,7 @@
 package dev.store.server.core.tracing;
 
 import com.linecorp.armeria.server.HttpService;
-import dev.store.raft.TracedChanges;
+import dev.store.raft.WriteTraceListener;
 import dev.store.raft.v1.TraceContext;
 import dev.store.server.core.grpc.CallTracer;
 import dev.store.server.settings.TracingSettings;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Exports spans to a collector with the OpenTelemetry SDK. Spans are sent in the background, and dropped if the export
  * queue is full. The trace context is passed explicitly, never through OpenTelemetry's thread-local context.
  */
-public final class Tracing implements CallTracer, TracedChanges, AutoCloseable {
+public final class Tracing implements CallTracer, WriteTraceListener, AutoCloseable {
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
     private static final String PATH = "/v1/traces";

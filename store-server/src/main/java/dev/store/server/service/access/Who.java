@@ -52,7 +52,7 @@ final class Who {
                 .addAllGrants(table.rights(caller).grants().stream()
                         .map(HeldGrant::grant)
                         .toList())
-                .setExpiresAtMs(stored == null ? caller.proof().expiresAtMs() : stored.expiresAtMs())
+                .setExpiresAtMs(stored == null ? caller.claims().expiresAtMs() : stored.expiresAtMs())
                 .setMode(table.mode())
                 .build();
     }

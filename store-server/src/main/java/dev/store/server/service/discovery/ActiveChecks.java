@@ -6,7 +6,7 @@ import dev.store.api.v1.Check;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.raft.Caller;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import java.util.HashMap;
@@ -32,14 +32,14 @@ final class ActiveChecks {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveChecks.class);
 
     private final Replica replica;
-    private final Members others;
+    private final MemberClients others;
     private final Registry registry;
     private final Probes probes;
     private final ScheduledExecutorService timer;
     private final Set<String> answering = ConcurrentHashMap.newKeySet();
     private final Map<CheckId, Running> running = new HashMap<>();
 
-    ActiveChecks(Replica replica, Members others, Registry registry, Probes probes, ScheduledExecutorService timer) {
+    ActiveChecks(Replica replica, MemberClients others, Registry registry, Probes probes, ScheduledExecutorService timer) {
         this.replica = replica;
         this.others = others;
         this.registry = registry;

@@ -4,7 +4,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Members;
+import dev.store.raft.MemberClients;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 /** Collects the status of all members in parallel. */
 public final class MemberSurvey {
     private final Replica replica;
-    private final Members others;
+    private final MemberClients others;
     private final NodeFigures figures;
 
-    public MemberSurvey(Replica replica, Members others, NodeFigures figures) {
+    public MemberSurvey(Replica replica, MemberClients others, NodeFigures figures) {
         this.replica = replica;
         this.others = others;
         this.figures = figures;

@@ -61,7 +61,7 @@ class ProxySettingsTest {
                         null)) {
             String endpoint = "127.0.0.1:" + member.getLocalPort();
 
-            var unused = members.at(endpoint).standing();
+            var unused = members.at(endpoint).currentTerm();
             member.accept().close();
 
             assertThat(PortProbe.refuses(endpoint)).isFalse();

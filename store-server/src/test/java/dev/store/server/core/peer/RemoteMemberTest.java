@@ -7,9 +7,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.Following;
+import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.Standing;
+import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 class RemoteMemberTest {
     private static final UUID CLUSTER = UUID.nameUUIDFromBytes(new byte[] {1});
     private static final UUID OTHER_CLUSTER = UUID.nameUUIDFromBytes(new byte[] {2});
-    private static final Standing ASKER = new Standing("n3", 12);
+    private static final MemberTerm ASKER = new MemberTerm("n3", 12);
     private static final PeerSettings PATIENCE =
             new PeerSettings(Duration.ofSeconds(20), Duration.ofSeconds(20), Duration.ofSeconds(20));
     private static final PeerSettings LITTLE_PATIENCE =
@@ -95,8 +95,8 @@ class RemoteMemberTest {
         assertThat(leader.proposed).isEqualTo(command);
         assertThat(remote.readIndex(ASKER).join()).isEqualTo(41);
         assertThat(leader.asker).isEqualTo(ASKER);
-        assertThat(remote.standing().join()).isEqualTo(new Standing("other", 9));
-        assertThat(remote.following().join()).isEqualTo(new Following("other", 9, "leader", 301, 8, 77));
+        assertThat(remote.currentTerm().join()).isEqualTo(new MemberTerm("other", 9));
+        assertThat(remote.followerStatus().join()).isEqualTo(new FollowerStatus("other", 9, "leader", 301, 8, 77));
         assertThat(remote.keepAlive("ns", List.of(5L, 6L)).join().getLeasesList())
                 .extracting(RenewedLease::getLeaseId)
                 .containsExactly(5L, 6L);
@@ -190,7 +190,7 @@ class RemoteMemberTest {
         private final CompletableFuture<Void> received = new CompletableFuture<>();
         private volatile @Nullable Command proposed;
         private volatile MembershipChange change = MembershipChange.getDefaultInstance();
-        private volatile @Nullable Standing asker;
+        private volatile @Nullable MemberTerm asker;
         private volatile @Nullable StoreException failure;
         private volatile boolean hangs;
 
@@ -209,19 +209,19 @@ class RemoteMemberTest {
         }
 
         @Override
-        public CompletableFuture<Long> readIndex(Standing standing) {
+        public CompletableFuture<Long> readIndex(MemberTerm standing) {
             asker = standing;
             return answer(41L);
         }
 
         @Override
-        public CompletableFuture<Standing> standing() {
-            return answer(new Standing("other", 9));
+        public CompletableFuture<MemberTerm> currentTerm() {
+            return answer(new MemberTerm("other", 9));
         }
 
         @Override
-        public CompletableFuture<Following> following() {
-            return answer(new Following("other", 9, "leader", 301, 8, 77));
+        public CompletableFuture<FollowerStatus> followerStatus() {
+            return answer(new FollowerStatus("other", 9, "leader", 301, 8, 77));
         }
 
         @Override

@@ -210,9 +210,9 @@ class CredentialsTest {
             assertThat(node.isMember(TlsConnectionsTest.session(read().chain().get(0))))
                     .isTrue();
             assertThat(node.isMember(TlsConnectionsTest.session(forged))).isFalse();
-            assertThatThrownBy(() -> node.members().checkClientTrusted(chain, "EC"))
+            assertThatThrownBy(() -> node.trustManager().checkClientTrusted(chain, "EC"))
                     .isInstanceOf(CertificateException.class);
-            assertThatThrownBy(() -> node.members().checkServerTrusted(chain, "UNKNOWN"))
+            assertThatThrownBy(() -> node.trustManager().checkServerTrusted(chain, "UNKNOWN"))
                     .isInstanceOf(CertificateException.class);
         }
     }

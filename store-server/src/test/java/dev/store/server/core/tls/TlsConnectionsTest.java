@@ -67,7 +67,7 @@ class TlsConnectionsTest {
 
     @Test
     void oneThatHasEndedMakesRoom() {
-        fill().ended();
+        fill().closed();
         begin("next");
         assertThat(ended).isEmpty();
     }

@@ -9,4 +9,4 @@ package dev.store.raft;
  * @param member the member's name
  * @param term its current term
  */
-public record Standing(String member, long term) {}
+public record MemberTerm(String member, long term) {}

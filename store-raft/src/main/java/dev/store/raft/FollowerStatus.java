@@ -9,37 +9,37 @@ import java.util.List;
  * @param member the member's name
  * @param term its current term
  * @param leader the leader that it follows in that term; empty if it knows no leader, is the leader, or is a candidate
- * @param silentMs milliseconds since it last heard from that leader; 0 while it processes a request from the leader,
+ * @param sinceHeartbeatMs milliseconds since it last heard from that leader; 0 while it processes a request from the leader,
  *     and if it follows no leader
  * @param lastTerm the term of its last log entry; 0 if the log is empty
  * @param lastIndex the index of that entry; -1 if the log is empty
  * @param mayStartEmpty the founding members that, as far as this member knows, can keep their id with an empty data
  *     directory
  */
-public record Following(
+public record FollowerStatus(
         String member,
         long term,
         String leader,
-        long silentMs,
+        long sinceHeartbeatMs,
         long lastTerm,
         long lastIndex,
         List<String> mayStartEmpty) {
-    public Following {
+    public FollowerStatus {
         mayStartEmpty = List.copyOf(mayStartEmpty);
     }
 
     /** A response in which no member may start empty. */
-    public Following(String member, long term, String leader, long silentMs, long lastTerm, long lastIndex) {
-        this(member, term, leader, silentMs, lastTerm, lastIndex, List.of());
+    public FollowerStatus(String member, long term, String leader, long sinceHeartbeatMs, long lastTerm, long lastIndex) {
+        this(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, List.of());
     }
 
     /** A copy with another {@link #mayStartEmpty}. */
-    public Following withMayStartEmpty(List<String> members) {
-        return new Following(member, term, leader, silentMs, lastTerm, lastIndex, members);
+    public FollowerStatus withMayStartEmpty(List<String> members) {
+        return new FollowerStatus(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, members);
     }
 
     /** Whether it follows the same leader in the same term as another member. */
-    public boolean sameLeaderAs(Following other) {
+    public boolean sameLeaderAs(FollowerStatus other) {
         return term == other.term && leader.equals(other.leader);
     }
 }

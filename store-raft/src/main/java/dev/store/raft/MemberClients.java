@@ -3,7 +3,7 @@ package dev.store.raft;
 import org.jspecify.annotations.Nullable;
 
 /** Provides RPC clients for the other members. The server implements it. */
-public interface Members {
+public interface MemberClients {
     /** Error detail that marks a call as refused by a member that enforces access control, and therefore has state. */
     String UNKNOWN_CALLER = "unknown_caller";
 

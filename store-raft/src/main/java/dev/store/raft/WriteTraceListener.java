@@ -4,7 +4,7 @@ import dev.store.raft.v1.TraceContext;
 
 /** A listener that receives the timings of traced writes. */
 @FunctionalInterface
-public interface TracedChanges {
+public interface WriteTraceListener {
     /**
      * Called when this member has applied a write as the leader. It runs on the apply thread and must not block.
      *
