@@ -1,7 +1,7 @@
 package dev.store.raft;
 
 import dev.store.api.v1.OperationId;
-import dev.store.raft.access.Proof;
+import dev.store.raft.access.AuthClaims;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.Asker;
@@ -34,7 +34,7 @@ public record Caller(
         String namespace,
         @Nullable OperationId operation,
         @Nullable TraceContext trace,
-        Proof claims,
+        AuthClaims claims,
         String route) {
     /** The name of Store's native interface. */
     public static final String STORE = "store.v1";
@@ -51,7 +51,7 @@ public record Caller(
             String namespace,
             @Nullable OperationId operation,
             @Nullable TraceContext trace) {
-        this(principal, credential, address, via, namespace, operation, trace, Proof.NONE, "");
+        this(principal, credential, address, via, namespace, operation, trace, AuthClaims.NONE, "");
     }
 
     /** Returns an unauthenticated caller in the default namespace. */
@@ -78,11 +78,11 @@ public record Caller(
 
     /** Returns a copy that is authenticated as a principal by the credential with the given id. */
     public Caller as(String name, long credentialId) {
-        return as(name, credentialId, Proof.NONE);
+        return as(name, credentialId, AuthClaims.NONE);
     }
 
     /** Returns a copy that is authenticated with a JWT or a certificate. */
-    public Caller as(String name, long credentialId, Proof other) {
+    public Caller as(String name, long credentialId, AuthClaims other) {
         return new Caller(name, credentialId, address, via, namespace, operation, trace, other, route);
     }
 

@@ -39,7 +39,7 @@ public final class AccessTable {
     private final SortedMap<String, AccessRoleRecord> roles;
     private final SortedMap<String, AccessTokenRecord> tokens;
     private final Credentials credentials;
-    private final ConcurrentSkipListMap<String, Rights> rights = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, PermissionSet> permissions = new ConcurrentSkipListMap<>();
 
     private AccessTable(
             AccessMode mode,
@@ -106,18 +106,18 @@ public final class AccessTable {
     }
 
     /** The permissions that a principal has through its roles, whether they are enforced or not. */
-    public Rights rights(String principal) {
+    public PermissionSet permissions(String principal) {
         if (principal.startsWith(SYSTEM_PREFIX)) {
-            return Rights.ALL;
+            return PermissionSet.ALL;
         }
         if (principal.startsWith(PROVIDER_PREFIX)) {
-            return new Rights(principal, List.of());
+            return new PermissionSet(principal, List.of());
         }
-        Rights known = rights.get(principal);
+        PermissionSet known = permissions.get(principal);
         if (known == null) {
-            known = new Rights(principal, grants(rolesOf(principal)));
+            known = new PermissionSet(principal, grants(rolesOf(principal)));
             // Only authenticated principals are looked up, so this cache is no larger than the table.
-            rights.put(principal, known);
+            permissions.put(principal, known);
         }
         return known;
     }
@@ -127,20 +127,20 @@ public final class AccessTable {
      *
      * @param mappedRoles the roles from an identity provider's rules; ignored for every other principal
      */
-    public Rights rights(String principal, List<String> mappedRoles) {
-        return principal.startsWith(PROVIDER_PREFIX) ? new Rights(principal, grants(mappedRoles)) : rights(principal);
+    public PermissionSet permissions(String principal, List<String> mappedRoles) {
+        return principal.startsWith(PROVIDER_PREFIX) ? new PermissionSet(principal, grants(mappedRoles)) : permissions(principal);
     }
 
     /** The permissions of a caller, whether they are enforced or not. */
-    public Rights rights(Caller caller) {
-        Proof proof = caller.claims();
-        Rights held = rights(caller.principal(), proof.roles());
+    public PermissionSet permissions(Caller caller) {
+        AuthClaims proof = caller.claims();
+        PermissionSet held = permissions(caller.principal(), proof.roles());
         return proof.note().isEmpty() ? held : held.withNote(proof.note());
     }
 
     /** The effective permissions of a caller: all permissions unless access control is enforced. */
-    public Rights inForce(Caller caller) {
-        return mode == AccessMode.ACCESS_MODE_ENFORCE ? rights(caller) : Rights.ALL;
+    public PermissionSet effectivePermissions(Caller caller) {
+        return mode == AccessMode.ACCESS_MODE_ENFORCE ? permissions(caller) : PermissionSet.ALL;
     }
 
     /** The names of a caller's roles, sorted. */
@@ -149,8 +149,8 @@ public final class AccessTable {
     }
 
     /** The effective permissions of a principal: all permissions unless access control is enforced. */
-    public Rights inForce(String principal) {
-        return mode == AccessMode.ACCESS_MODE_ENFORCE ? rights(principal) : Rights.ALL;
+    public PermissionSet effectivePermissions(String principal) {
+        return mode == AccessMode.ACCESS_MODE_ENFORCE ? permissions(principal) : PermissionSet.ALL;
     }
 
     /** The names of a principal's roles, sorted. */
@@ -175,13 +175,13 @@ public final class AccessTable {
 
     /** Whether any user, or a token that never expires, may change permissions. {@link LastAdministrator} has the stricter rule. */
     public boolean hasAdministrator() {
-        Demand change = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+        RequiredPermission change = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
         return users.keySet().stream()
                         .anyMatch(
-                                user -> !user.equals(ANONYMOUS) && rights(user).allows(change))
+                                user -> !user.equals(ANONYMOUS) && permissions(user).allows(change))
                 || tokens.entrySet().stream()
                         .anyMatch(token -> token.getValue().getExpiresAtMs() == 0
-                                && rights(TOKEN_PREFIX + token.getKey()).allows(change));
+                                && permissions(TOKEN_PREFIX + token.getKey()).allows(change));
     }
 
     private List<HeldGrant> grants(List<String> roleNames) {

@@ -27,13 +27,13 @@ public final class ConsulKeys {
      * Returns the names whose permissions apply to a range: the key itself if the range holds only that key's companion
      * keys.
      */
-    public static NameSpan governing(NameSpan names) {
+    public static NameRange governing(NameRange names) {
         ByteString from = names.from();
         for (int at = from.size() - MARK.size(); at > 0; at--) {
             if (from.byteAt(at) == 0 && from.substring(at).startsWith(MARK)) {
                 boolean inside =
-                        NameSpan.prefix(from.substring(0, at + MARK.size())).contains(names);
-                return inside ? NameSpan.of(from.substring(0, at)) : names;
+                        NameRange.prefix(from.substring(0, at + MARK.size())).contains(names);
+                return inside ? NameRange.of(from.substring(0, at)) : names;
             }
         }
         return names;

@@ -11,13 +11,13 @@ import dev.store.api.v1.Grant;
  * @param grant the grant as stored in the role
  * @param names the range of names that the grant covers
  */
-public record HeldGrant(String role, Grant grant, NameSpan names) {
+public record HeldGrant(String role, Grant grant, NameRange names) {
     HeldGrant(String role, Grant grant) {
-        this(role, grant, grant.hasNames() ? NameSpan.of(grant.getNames()) : NameSpan.ALL);
+        this(role, grant, grant.hasNames() ? NameRange.of(grant.getNames()) : NameRange.ALL);
     }
 
     /** Whether the grant allows an action on at least some names of a kind in a namespace. */
-    boolean isAbout(AccessAction action, AccessKind kind, String namespace) {
+    boolean appliesTo(AccessAction action, AccessKind kind, String namespace) {
         return grant.getKind() == kind && grant.getActionsList().contains(action) && covers(kind, namespace);
     }
 

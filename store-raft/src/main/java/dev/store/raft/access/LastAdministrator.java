@@ -13,7 +13,7 @@ import dev.store.raft.v1.Command;
  * certificate or JWT to make this change.
  */
 public final class LastAdministrator {
-    private static final Demand ADMINISTER = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+    private static final RequiredPermission ADMINISTER = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
 
     private LastAdministrator() {}
 
@@ -31,24 +31,24 @@ public final class LastAdministrator {
     }
 
     private static boolean exists(AccessTable table, Command command) {
-        return isProvenBy(command, table)
+        return isAuthenticatedAdministrator(command, table)
                 || table.users().entrySet().stream()
                         .anyMatch(user -> !user.getKey().equals(AccessTable.ANONYMOUS)
                                 && !user.getValue().getPasswordHash().isEmpty()
-                                && table.rights(user.getKey()).allows(ADMINISTER))
+                                && table.permissions(user.getKey()).allows(ADMINISTER))
                 || table.tokens().entrySet().stream()
                         .anyMatch(token -> token.getValue().getExpiresAtMs() == 0
-                                && table.rights(AccessTable.TOKEN_PREFIX + token.getKey())
+                                && table.permissions(AccessTable.TOKEN_PREFIX + token.getKey())
                                         .allows(ADMINISTER));
     }
 
     /** A caller with a name but no stored credential has authenticated by certificate or JWT. */
-    private static boolean isProvenBy(Command command, AccessTable table) {
+    private static boolean isAuthenticatedAdministrator(Command command, AccessTable table) {
         String principal = command.getPrincipal();
         return command.getCredential() == 0
                 && !principal.isEmpty()
                 && !principal.equals(AccessTable.ANONYMOUS)
                 && !principal.startsWith(AccessTable.SYSTEM_PREFIX)
-                && table.rights(principal, command.getRolesList()).allows(ADMINISTER);
+                && table.permissions(principal, command.getRolesList()).allows(ADMINISTER);
     }
 }

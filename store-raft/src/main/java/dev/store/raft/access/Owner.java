@@ -24,10 +24,10 @@ public record Owner(String principal, List<String> roles) {
     }
 
     /** Creates the owner for a principal, with the roles that its permissions come from. */
-    public static Owner of(String principal, Rights rights) {
+    public static Owner of(String principal, PermissionSet permissions) {
         return new Owner(
                 principal,
-                rights.grants().stream()
+                permissions.grants().stream()
                         .map(HeldGrant::role)
                         .distinct()
                         .sorted()
@@ -47,12 +47,12 @@ public record Owner(String principal, List<String> roles) {
             }
         }
         List<HeldGrant> found = writing(stored, namespace);
-        return found.isEmpty() ? writing(table.rights(principal).grants(), namespace) : found;
+        return found.isEmpty() ? writing(table.permissions(principal).grants(), namespace) : found;
     }
 
     /** The write permissions that a caller has through roles that the owner has too. */
-    public Rights sharedWith(Rights caller, AccessTable table, String namespace) {
-        return new Rights(
+    public PermissionSet sharedWith(PermissionSet caller, AccessTable table, String namespace) {
+        return new PermissionSet(
                 principal,
                 writeGrants(table, namespace).stream()
                         .filter(grant -> hasRole(caller, grant.role()))
@@ -60,9 +60,9 @@ public record Owner(String principal, List<String> roles) {
     }
 
     /** Whether a caller has the role of a grant, or may write every name of the grant's kind in the namespace. */
-    public static boolean includes(Rights caller, HeldGrant grant, String namespace) {
+    public static boolean includes(PermissionSet caller, HeldGrant grant, String namespace) {
         return hasRole(caller, grant.role())
-                || caller.allows(Demand.write(grant.grant().getKind(), namespace, NameSpan.ALL));
+                || caller.allows(RequiredPermission.write(grant.grant().getKind(), namespace, NameRange.ALL));
     }
 
     /**
@@ -78,14 +78,14 @@ public record Owner(String principal, List<String> roles) {
                         && table.rolesOf(principal).isEmpty());
     }
 
-    private static boolean hasRole(Rights caller, String role) {
+    private static boolean hasRole(PermissionSet caller, String role) {
         return caller.grants().stream().anyMatch(grant -> grant.role().equals(role));
     }
 
     private static List<HeldGrant> writing(List<HeldGrant> grants, String namespace) {
         return grants.stream()
                 .filter(grant -> LEASED.stream()
-                        .anyMatch(kind -> grant.isAbout(AccessAction.ACCESS_ACTION_WRITE, kind, namespace)))
+                        .anyMatch(kind -> grant.appliesTo(AccessAction.ACCESS_ACTION_WRITE, kind, namespace)))
                 .toList();
     }
 }

@@ -8,10 +8,10 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.ConsulKeys;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.raft.access.Owner;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
 import java.util.List;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * with a command that it sent earlier.
  */
 final class AccessCheck {
-    private static final Demand MANAGE_CLUSTER =
-            Demand.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
-    private static final NameSpan SESSIONS = NameSpan.prefix(ConsulKeys.SESSIONS);
+    private static final RequiredPermission MANAGE_CLUSTER =
+            RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
+    private static final NameRange SESSIONS = NameRange.prefix(ConsulKeys.SESSIONS);
 
     private final LeaseTable leases;
     private final Function<LeaseState, List<ByteString>> keysOn;
@@ -108,18 +108,18 @@ final class AccessCheck {
                     "the token of \"" + principal
                             + "\" was revoked or has expired (expected: a valid one; log in again)");
         }
-        Rights rights = rights(table, command);
+        PermissionSet rights = rights(table, command);
         Asked asked = new Asked(table, command, scope, rights);
         CommandDemands demands = new CommandDemands(scope, asked, featureLevel);
         if (command.getGrantsCount() > 0) {
-            rights.demandLeases(scope.namespace());
+            rights.requireLeaseWrite(scope.namespace());
         }
         switch (command.getKindCase()) {
             case PUT -> demands.put(command.getPut());
             case DELETE -> demands.delete(command.getDelete());
             case TXN -> demands.txn(command.getTxn());
-            case COMPACT -> rights.demand(MANAGE_CLUSTER);
-            case GRANT_LEASE, RENEW_LEASES -> rights.demandLeases(scope.namespace());
+            case COMPACT -> rights.require(MANAGE_CLUSTER);
+            case GRANT_LEASE, RENEW_LEASES -> rights.requireLeaseWrite(scope.namespace());
             case REVOKE_LEASE -> asked.revoke(command.getRevokeLease().getLeaseId());
             case CHECKPOINT_LEASES, EXPIRE_LEASES ->
                 throw new StoreException(
@@ -130,8 +130,8 @@ final class AccessCheck {
         command.getRevokesList().forEach(asked::release);
     }
 
-    private Rights rights(AccessTable table, Command command) {
-        return table.rights(command.getPrincipal(), hasOwners() ? command.getRolesList() : List.of());
+    private PermissionSet rights(AccessTable table, Command command) {
+        return table.permissions(command.getPrincipal(), hasOwners() ? command.getRolesList() : List.of());
     }
 
     private boolean hasOwners() {
@@ -145,7 +145,7 @@ final class AccessCheck {
     private void forgetWhoAttached(Command command, Scope scope) {
         CommandDemands.Judge forgetting = new CommandDemands.Judge() {
             @Override
-            public void demand(Demand demand) {
+            public void demand(RequiredPermission demand) {
                 // The command is applied in any case.
             }
 
@@ -167,10 +167,10 @@ final class AccessCheck {
         private final AccessTable table;
         private final Command command;
         private final Scope scope;
-        private final Rights rights;
+        private final PermissionSet rights;
         private final LeaseAccess access;
 
-        Asked(AccessTable table, Command command, Scope scope, Rights rights) {
+        Asked(AccessTable table, Command command, Scope scope, PermissionSet rights) {
             this.table = table;
             this.command = command;
             this.scope = scope;
@@ -179,16 +179,16 @@ final class AccessCheck {
         }
 
         @Override
-        public void demand(Demand demand) {
-            rights.demand(demand);
+        public void demand(RequiredPermission demand) {
+            rights.require(demand);
         }
 
         /** Every team that uses Consul's locks may write session keys, but only those of its own sessions. */
         @Override
-        public void change(NameSpan keys) {
+        public void change(NameRange keys) {
             if (!hasOwners()
                     || !keys.overlaps(SESSIONS)
-                    || rights.allows(Demand.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameSpan.ALL))) {
+                    || rights.allows(RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameRange.ALL))) {
                 return;
             }
             ByteString first = SESSIONS.contains(keys.from()) ? keys.from() : SESSIONS.from();

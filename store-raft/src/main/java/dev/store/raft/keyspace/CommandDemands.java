@@ -11,8 +11,8 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.access.ConsulKeys;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +32,13 @@ final class CommandDemands {
 
     /** Receives each required permission, and throws if the caller lacks it. */
     interface Judge {
-        void demand(Demand demand);
+        void demand(RequiredPermission demand);
 
         /** The command attaches a key, relative to its scope, to a lease. */
         void attach(long leaseId, ByteString key);
 
         /** The command puts or deletes these user keys. The permission to write them has already been checked. */
-        default void change(NameSpan keys) {}
+        default void change(NameRange keys) {}
     }
 
     CommandDemands(Scope scope, Judge judge, int featureLevel) {
@@ -60,7 +60,7 @@ final class CommandDemands {
         boolean rulesStay = put.getKeepValue() || (creates && put.getValue().isEmpty());
         change((put.getAppendRevision() ? key.setPrefix(put.getKey()) : key.setKey(put.getKey())).build(), rulesStay);
         if (put.getReturnPrevious() && isOfUsers()) {
-            read(NameSpan.of(put.getKey()));
+            read(NameRange.of(put.getKey()));
         }
         if (put.getLeaseId() != 0) {
             judge.attach(put.getLeaseId(), put.getKey());
@@ -71,7 +71,7 @@ final class CommandDemands {
         locks(delete.getRequiredLocksList());
         change(delete.getKeys(), false);
         if (delete.getReturnPrevious() && isOfUsers()) {
-            read(NameSpan.of(delete.getKeys()));
+            read(NameRange.of(delete.getKeys()));
         }
     }
 
@@ -91,7 +91,7 @@ final class CommandDemands {
             case RANGE -> {
                 // Services read records to build their response, and authorize that response themselves.
                 if (isOfUsers()) {
-                    read(NameSpan.of(operation.getRange().getKeys()));
+                    read(NameRange.of(operation.getRange().getKeys()));
                 }
             }
             case TXN -> txn(operation.getTxn());
@@ -108,17 +108,17 @@ final class CommandDemands {
     }
 
     /** The permission that deleting a scoped key requires; null if it requires none. */
-    static @Nullable Demand toChange(ByteString scopedKey, int featureLevel) {
+    static @Nullable RequiredPermission toChange(ByteString scopedKey, int featureLevel) {
         Scope scope = new Scope(ScopedKey.namespace(scopedKey), ScopedKey.area(scopedKey));
         KeySelector key =
                 KeySelector.newBuilder().setKey(ScopedKey.key(scopedKey)).build();
         return toChange(scope, key, false, featureLevel);
     }
 
-    private static @Nullable Demand toChange(Scope scope, KeySelector keys, boolean rulesStay, int featureLevel) {
+    private static @Nullable RequiredPermission toChange(Scope scope, KeySelector keys, boolean rulesStay, int featureLevel) {
         if (scope.area() == ScopedKey.USER_AREA) {
-            return Demand.write(
-                    AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(NameSpan.of(keys), featureLevel));
+            return RequiredPermission.write(
+                    AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(NameRange.of(keys), featureLevel));
         }
         RecordResource records = RecordResource.of(keys);
         if (records == null) {
@@ -126,7 +126,7 @@ final class CommandDemands {
         }
         AccessAction action =
                 records.rules() && !rulesStay ? AccessAction.ACCESS_ACTION_MANAGE : AccessAction.ACCESS_ACTION_WRITE;
-        return new Demand(List.of(action), records.kind(), scope.namespace(), records.names());
+        return new RequiredPermission(List.of(action), records.kind(), scope.namespace(), records.names());
     }
 
     /**
@@ -134,37 +134,37 @@ final class CommandDemands {
      *     needs only write permission
      */
     private void change(KeySelector keys, boolean rulesStay) {
-        Demand demand = toChange(scope, keys, rulesStay, featureLevel);
+        RequiredPermission demand = toChange(scope, keys, rulesStay, featureLevel);
         if (demand != null) {
             judge.demand(demand);
         }
         if (isOfUsers()) {
-            judge.change(NameSpan.of(keys));
+            judge.change(NameRange.of(keys));
         }
     }
 
     /** A Consul put must check whether its key is locked, so a writer may compare the existence and revision of companion keys. */
     private void compare(Compare compare) {
-        NameSpan names = NameSpan.of(compare.getKeys());
-        NameSpan governing = governing(names, featureLevel);
+        NameRange names = NameRange.of(compare.getKeys());
+        NameRange governing = governing(names, featureLevel);
         if (!governing.equals(names) && (compare.hasExists() || compare.hasModRevision())) {
-            judge.demand(new Demand(READ_OR_WRITE, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing));
+            judge.demand(new RequiredPermission(READ_OR_WRITE, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing));
         } else {
             read(names);
         }
     }
 
-    private void read(NameSpan names) {
-        judge.demand(new Demand(READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, featureLevel)));
+    private void read(NameRange names) {
+        judge.demand(new RequiredPermission(READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, featureLevel)));
     }
 
-    private static NameSpan governing(NameSpan names, int featureLevel) {
+    private static NameRange governing(NameRange names, int featureLevel) {
         return featureLevel >= FeatureLevel.OWNERSHIP ? ConsulKeys.governing(names) : names;
     }
 
     private void locks(List<LockGuard> locks) {
         for (LockGuard lock : locks) {
-            judge.demand(Demand.any(AccessKind.ACCESS_KIND_LOCKS, scope.namespace(), NameSpan.of(lock.getName())));
+            judge.demand(RequiredPermission.any(AccessKind.ACCESS_KIND_LOCKS, scope.namespace(), NameRange.of(lock.getName())));
         }
     }
 

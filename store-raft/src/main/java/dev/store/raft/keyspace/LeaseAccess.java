@@ -7,11 +7,11 @@ import dev.store.api.text.PrintableText;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.ConsulKeys;
-import dev.store.raft.access.Demand;
 import dev.store.raft.access.HeldGrant;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.raft.access.Owner;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.lease.LeaseState;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import java.util.Map;
 public final class LeaseAccess {
     private final AccessTable table;
     private final String principal;
-    private final Rights rights;
+    private final PermissionSet rights;
     private final int featureLevel;
 
     /** How a caller is related to a lease. */
@@ -36,7 +36,7 @@ public final class LeaseAccess {
         OTHER
     }
 
-    LeaseAccess(AccessTable table, String principal, Rights rights, int featureLevel) {
+    LeaseAccess(AccessTable table, String principal, PermissionSet rights, int featureLevel) {
         this.table = table;
         this.principal = principal;
         this.rights = rights;
@@ -44,7 +44,7 @@ public final class LeaseAccess {
     }
 
     /** The decisions for a caller outside the state machine. */
-    public static LeaseAccess of(AccessTable table, String principal, Rights rights) {
+    public static LeaseAccess of(AccessTable table, String principal, PermissionSet rights) {
         return new LeaseAccess(table, principal, rights, FeatureLevel.NEWEST);
     }
 
@@ -71,7 +71,7 @@ public final class LeaseAccess {
      */
     public boolean maySee(LeaseState lease, ByteString scopedKey) {
         if (isSessionKey(scopedKey) && isForeign(lease)) {
-            return rights.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, lease.namespace(), NameSpan.ALL));
+            return rights.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, lease.namespace(), NameRange.ALL));
         }
         return RequestRights.allowsToSee(rights, scopedKey);
     }
@@ -101,7 +101,7 @@ public final class LeaseAccess {
 
     /** Fails unless the caller may change all keys on a lease. The error names no key, because the caller may not see them. */
     void demandKeys(LeaseState lease, List<ByteString> keys) {
-        rights.demandLeases(lease.namespace());
+        rights.requireLeaseWrite(lease.namespace());
         if (!keys.stream().allMatch(key -> mayChange(rights, key))) {
             throw denied(" may not change all that is on lease " + lease.id() + " (expected: a lease of its own)");
         }
@@ -110,7 +110,7 @@ public final class LeaseAccess {
     private void demandShared(LeaseState lease, List<ByteString> keys) {
         Owner owner = lease.owner();
         if (owner != null) {
-            Rights shared = owner.sharedWith(rights, table, lease.namespace());
+            PermissionSet shared = owner.sharedWith(rights, table, lease.namespace());
             if (!keys.stream().allMatch(key -> !isSessionKey(key) && mayChange(shared, key))) {
                 throw foreign(lease);
             }
@@ -141,8 +141,8 @@ public final class LeaseAccess {
                 : Relation.OTHER;
     }
 
-    private boolean mayChange(Rights held, ByteString scopedKey) {
-        Demand demand = CommandDemands.toChange(scopedKey, featureLevel);
+    private boolean mayChange(PermissionSet held, ByteString scopedKey) {
+        RequiredPermission demand = CommandDemands.toChange(scopedKey, featureLevel);
         return demand == null || held.allows(demand);
     }
 

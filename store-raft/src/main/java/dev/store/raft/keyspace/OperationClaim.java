@@ -35,7 +35,7 @@ record OperationClaim(OperationId operation, @Nullable Owner owner) {
         if (isOwnedBy(present, principal)) {
             return new OperationClaim(named, null);
         }
-        Owner caller = Owner.of(principal, table.rights(principal, command.getRolesList()));
+        Owner caller = Owner.of(principal, table.permissions(principal, command.getRolesList()));
         if (present == null || table.mode() != AccessMode.ACCESS_MODE_ENFORCE || present.isSucceededBy(caller, table)) {
             return new OperationClaim(named, caller);
         }

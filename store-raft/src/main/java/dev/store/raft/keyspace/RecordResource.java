@@ -3,7 +3,7 @@ package dev.store.raft.keyspace;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.KeySelector;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules whether the records hold management settings, such as a policy or a schema, rather than the resource's
  *     data
  */
-record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
+record RecordResource(AccessKind kind, NameRange names, boolean rules) {
     /** The resource of the selected records; null if they need no permission. */
     static @Nullable RecordResource of(KeySelector keys) {
         return switch (keys.getKindCase()) {
@@ -32,7 +32,7 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
                 prefix.isEmpty() ? null : RecordKind.of(prefix.byteAt(0)).orElse(null);
         if (kind == null) {
             // Records of an unknown kind require the highest permission.
-            return new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameSpan.ALL, true);
+            return new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameRange.ALL, true);
         }
         return switch (kind) {
             case INSTANCE, HEARTBEAT, CHECK -> named(AccessKind.ACCESS_KIND_SERVICES, prefix, false);
@@ -42,14 +42,14 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
             case LOCK_WAITER, LOCK_OWNER, BARRIER_PARTY, BARRIER -> named(AccessKind.ACCESS_KIND_LOCKS, prefix, false);
             case ORIGIN -> null;
             case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA ->
-                new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameSpan.ALL, false);
+                new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameRange.ALL, false);
         };
     }
 
     private static RecordResource named(AccessKind kind, ByteString prefix, boolean rules) {
         int end = end(prefix, 1);
         return new RecordResource(
-                kind, end < 0 ? NameSpan.prefix(prefix.substring(1)) : NameSpan.of(prefix.substring(1, end)), rules);
+                kind, end < 0 ? NameRange.prefix(prefix.substring(1)) : NameRange.of(prefix.substring(1, end)), rules);
     }
 
     /**
@@ -59,7 +59,7 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
         int group = end(prefix, 1);
         if (group < 0) {
             return new RecordResource(
-                    AccessKind.ACCESS_KIND_CONFIGURATION, NameSpan.prefix(prefix.substring(1)), rules);
+                    AccessKind.ACCESS_KIND_CONFIGURATION, NameRange.prefix(prefix.substring(1)), rules);
         }
         int name = end(prefix, group + 1);
         ByteString entries = prefix.substring(1, group).concat(ByteString.copyFromUtf8("/"));
@@ -67,8 +67,8 @@ record RecordResource(AccessKind kind, NameSpan names, boolean rules) {
         return new RecordResource(
                 AccessKind.ACCESS_KIND_CONFIGURATION,
                 one
-                        ? NameSpan.of(entries.concat(prefix.substring(group + 1, name)))
-                        : NameSpan.prefix(name < 0 ? entries.concat(prefix.substring(group + 1)) : entries),
+                        ? NameRange.of(entries.concat(prefix.substring(group + 1, name)))
+                        : NameRange.prefix(name < 0 ? entries.concat(prefix.substring(group + 1)) : entries),
                 rules);
     }
 

@@ -15,9 +15,9 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.LeaseAccess;
 import dev.store.raft.keyspace.Requests;
@@ -86,7 +86,7 @@ final class Backend {
     CompletableFuture<Permissions> permissions(Ask ask) {
         if (core.gate().table().mode() == AccessMode.ACCESS_MODE_OFF) {
             Caller anonymous = Caller.anonymous(ask.from(), Caller.STORE).in(ask.namespace());
-            return CompletableFuture.completedFuture(new Permissions(anonymous, Rights.ALL, Rights.ALL));
+            return CompletableFuture.completedFuture(new Permissions(anonymous, PermissionSet.ALL, PermissionSet.ALL));
         }
         return permissions(ask, calls.identify(ask.context()));
     }
@@ -94,20 +94,20 @@ final class Backend {
     /** Fails unless the caller has a permission on at least one service of the namespace. */
     CompletableFuture<Permissions> requireSomeService(Ask ask) {
         String namespace = namespace(ask);
-        return admit(ask, (rights, caller) -> rights.demandSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
+        return admit(ask, (rights, caller) -> rights.requireSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
     }
 
     /** Fails unless the caller may perform the action on the service. */
     CompletableFuture<Permissions> requireService(Ask ask, AccessAction action, String service) {
-        Demand demand =
-                new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameSpan.of(service));
-        return admit(ask, (rights, caller) -> rights.demand(demand));
+        RequiredPermission demand =
+                new RequiredPermission(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameRange.of(service));
+        return admit(ask, (rights, caller) -> rights.require(demand));
     }
 
     /** Fails unless the caller may read all services of the namespace. */
     CompletableFuture<Permissions> requireAllServices(Ask ask) {
-        Demand all = Demand.read(AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameSpan.ALL);
-        return admit(ask, (rights, caller) -> rights.demand(all));
+        RequiredPermission all = RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace(ask), NameRange.ALL);
+        return admit(ask, (rights, caller) -> rights.require(all));
     }
 
     /** Fails if one of the sessions belongs to another team. Call it after a linearizable read, so that this member knows them. */
@@ -127,7 +127,7 @@ final class Backend {
         });
     }
 
-    private CompletableFuture<Permissions> admit(Ask ask, BiConsumer<Rights, Caller> check) {
+    private CompletableFuture<Permissions> admit(Ask ask, BiConsumer<PermissionSet, Caller> check) {
         return permissions(ask, calls.admit(ask.context(), check));
     }
 
@@ -135,8 +135,8 @@ final class Backend {
         return ask.onEventLoop(sender).thenApply(admitted -> {
             AccessTable table = core.gate().table();
             Caller caller = admitted.in(ask.namespace());
-            Rights granted = table.mode() == AccessMode.ACCESS_MODE_OFF ? Rights.ALL : table.rights(caller);
-            return new Permissions(caller, granted, table.inForce(caller));
+            PermissionSet granted = table.mode() == AccessMode.ACCESS_MODE_OFF ? PermissionSet.ALL : table.permissions(caller);
+            return new Permissions(caller, granted, table.effectivePermissions(caller));
         });
     }
 

@@ -10,9 +10,9 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.access.ConsulKeys;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
@@ -58,7 +58,7 @@ final class LocalMember {
         String namespace = permissions.namespace();
         if (!permissions
                 .enforced()
-                .allows(Demand.write(AccessKind.ACCESS_KIND_KEYS, namespace, NameSpan.of(OwnKeys.prefix(prefix))))) {
+                .allows(RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(OwnKeys.prefix(prefix))))) {
             return CompletableFuture.completedFuture(List.of());
         }
         Scope scope = Scope.user(namespace);
@@ -161,7 +161,7 @@ final class LocalMember {
 
     /** Whether a caller may see the state of the cluster. Any grant is enough. */
     static boolean maySeeCluster(Permissions permissions) {
-        return permissions.enforced().equals(Rights.ALL)
+        return permissions.enforced().equals(PermissionSet.ALL)
                 || !permissions.enforced().grants().isEmpty();
     }
 

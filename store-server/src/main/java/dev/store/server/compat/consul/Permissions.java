@@ -5,9 +5,9 @@ import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.KeySelector;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.records.Instances;
 import java.util.List;
 
@@ -20,7 +20,7 @@ import java.util.List;
  *     sees the same calls as enforce mode
  * @param enforced what is enforced; everything unless the mode is enforce. Responses are filtered by this
  */
-record Permissions(Caller caller, Rights granted, Rights enforced) {
+record Permissions(Caller caller, PermissionSet granted, PermissionSet enforced) {
     /** The namespace of the request, never empty. */
     String namespace() {
         return caller.namespace();
@@ -38,34 +38,34 @@ record Permissions(Caller caller, Rights granted, Rights enforced) {
     }
 
     boolean mayRead(KeySelector keys) {
-        return granted.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
+        return granted.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameRange.of(keys)));
     }
 
     boolean mayWrite(KeySelector keys) {
-        return granted.allows(Demand.write(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
+        return granted.allows(RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, namespace(), NameRange.of(keys)));
     }
 
     /** Whether a response may show these keys. */
     boolean isShown(KeySelector keys) {
-        return enforced.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameSpan.of(keys)));
+        return enforced.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace(), NameRange.of(keys)));
     }
 
     /** Whether an action on a service would be allowed. */
     boolean allows(AccessAction action, String service) {
         return enforced.allows(
-                new Demand(List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+                new RequiredPermission(List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 
     boolean mayWriteNodes() {
-        return granted.allows(Demand.write(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameSpan.of(Instances.NODES)));
+        return granted.allows(RequiredPermission.write(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameRange.of(Instances.NODES)));
     }
 
     boolean mayReadAllServices() {
-        return granted.allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameSpan.ALL));
+        return granted.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameRange.ALL));
     }
 
     /** Whether the caller may know that a service exists. */
     boolean knows(String service) {
-        return enforced.allows(Demand.any(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+        return enforced.allows(RequiredPermission.any(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 }

@@ -3,8 +3,8 @@ package dev.store.server.compat.dns;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.ReadFilter;
 import io.grpc.Metadata;
@@ -18,22 +18,22 @@ record Permissions(Gate gate, Caller caller, String namespace) {
 
     /** Whether the caller's roles grant it, even if access control is not enforced. */
     boolean isGranted(String service) {
-        return gate.table().rights(caller).allows(demand(NameSpan.of(service)));
+        return gate.table().permissions(caller).allows(demand(NameRange.of(service)));
     }
 
     /** Whether {@link #require} would succeed. Reports no denial. */
-    boolean allows(NameSpan services) {
+    boolean allows(NameRange services) {
         return gate.rights(caller).allows(demand(services));
     }
 
     /** Decides which services the reply leaves out, and reports each denial. */
     Predicate<String> filter() {
         ReadFilter filter = gate.filter(caller, METHOD);
-        return service -> filter.allows(demand(NameSpan.of(service)));
+        return service -> filter.allows(demand(NameRange.of(service)));
     }
 
     /** Fails unless the caller may read the services. */
-    CompletableFuture<?> require(NameSpan services) {
+    CompletableFuture<?> require(NameRange services) {
         Caller by;
         try {
             by = caller.in(namespace);
@@ -44,7 +44,7 @@ record Permissions(Gate gate, Caller caller, String namespace) {
         return gate.admit(new Metadata(), null, by, METHOD, demand(services));
     }
 
-    private Demand demand(NameSpan services) {
-        return Demand.read(AccessKind.ACCESS_KIND_SERVICES, namespace, services);
+    private RequiredPermission demand(NameRange services) {
+        return RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace, services);
     }
 }

@@ -4,7 +4,7 @@ import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.server.core.records.KnownService;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ServiceLookup {
     CompletableFuture<Result> run() {
         List<Match> matches = matches(asked.words());
         String checked = checkedService(matches);
-        if (permissions.allows(NameSpan.of(checked))) {
+        if (permissions.allows(NameRange.of(checked))) {
             return answer(matches, checked);
         }
         // With query name minimization, a resolver may ask for this name on its way to a longer one that the caller may
@@ -67,7 +67,7 @@ final class ServiceLookup {
     }
 
     private CompletableFuture<Result> answer(List<Match> matches, String checked) {
-        return permissions.require(NameSpan.of(checked)).thenCompose(allowed -> {
+        return permissions.require(NameRange.of(checked)).thenCompose(allowed -> {
             Predicate<String> filter = permissions.filter();
             List<InstanceState> instances = instances(matches, name -> name.equals(checked) || filter.test(name));
             return instances.isEmpty()
@@ -191,6 +191,6 @@ final class ServiceLookup {
     }
 
     private boolean isReadable(String service) {
-        return permissions.allows(NameSpan.of(service));
+        return permissions.allows(NameRange.of(service));
     }
 }

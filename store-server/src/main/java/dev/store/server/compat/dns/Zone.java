@@ -3,7 +3,7 @@ package dev.store.server.compat.dns;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.store.api.v1.InstanceState;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.server.core.grpc.Gate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -114,7 +114,7 @@ final class Zone {
             boolean nodeNames = query.type() == Type.SRV
                     && asked.isConsul()
                     && asked.namespace().equals(AskedName.DEFAULT)
-                    && permissions.allows(NameSpan.ALL);
+                    && permissions.allows(NameRange.ALL);
             List<Name> targets = new HostRecords(query, asked, ttl, nodeNames).add(result.instances());
             return follow(query, targets).thenApply(done -> result.exists());
         });
@@ -123,7 +123,7 @@ final class Zone {
     private CompletableFuture<Boolean> node(Query query, AskedName asked) {
         String name = String.join(".", asked.words());
         return new Permissions(gate, query.caller(), asked.namespace())
-                .require(NameSpan.ALL)
+                .require(NameRange.ALL)
                 .thenCompose(allowed -> {
                     InstanceState node = names.node(asked.namespace(), name);
                     if (node == null) {
@@ -175,7 +175,7 @@ final class Zone {
             return completedFuture(reply.code(Rcode.SERVFAIL));
         }
         return new Permissions(gate, query.caller(), AskedName.DEFAULT)
-                .require(NameSpan.ALL)
+                .require(NameRange.ALL)
                 .thenCompose(allowed -> names.index(AskedName.DEFAULT))
                 .thenApply(index -> {
                     String labels = index.labelsOf(address);

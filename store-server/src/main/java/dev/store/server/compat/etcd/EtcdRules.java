@@ -3,9 +3,9 @@ package dev.store.server.compat.etcd;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.RequestRights;
 import dev.store.raft.keyspace.TxnRequests;
 import dev.store.server.compat.etcd.v3.AlarmRequest;
@@ -22,10 +22,10 @@ import java.util.function.Function;
 final class EtcdRules {
     private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
 
-    private static final Demand ACCESS = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final RequiredPermission ACCESS = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
     static final Rule<RangeRequest> RANGE =
-            Rule.read(KEYS, request -> NameSpan.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
+            Rule.read(KEYS, request -> NameRange.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
 
     static final Rule<PutRequest> PUT = Rule.changes(
             (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.put(request)));
@@ -37,7 +37,7 @@ final class EtcdRules {
             (rights, caller, request) -> {
                 RequestRights.demand(rights, caller.namespace(), TxnForm.txn(request));
                 // An empty transaction names no key, but returns the revision.
-                rights.demandAny();
+                rights.requireAny();
             },
             request -> !TxnRequests.writes(TxnForm.txn(request)),
             false);
@@ -46,7 +46,7 @@ final class EtcdRules {
                 if (request.hasCreateRequest()) {
                     demandWatch(rights, caller.namespace(), request);
                 } else {
-                    rights.demandAny();
+                    rights.requireAny();
                 }
             })
             .each();
@@ -54,42 +54,42 @@ final class EtcdRules {
     /** Every known caller may list alarms. The other actions are for operators. */
     static final Rule<AlarmRequest> ALARM = Rule.shows((rights, caller, request) -> {
         if (request.getAction() == AlarmRequest.AlarmAction.GET) {
-            rights.demandAny();
+            rights.requireAny();
         } else {
-            rights.demand(Demand.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
+            rights.require(RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
         }
     });
 
     private EtcdRules() {}
 
-    static void demandWatch(Rights rights, String namespace, WatchRequest request) {
+    static void demandWatch(PermissionSet rights, String namespace, WatchRequest request) {
         ByteString key = request.getCreateRequest().getKey();
         ByteString end = request.getCreateRequest().getRangeEnd();
-        rights.demand(Demand.read(KEYS, namespace, NameSpan.of(KeySelection.of(key, end))));
+        rights.require(RequiredPermission.read(KEYS, namespace, NameRange.of(KeySelection.of(key, end))));
     }
 
     /** Joining the queue of a lock or election needs write permission on the prefix of its name. */
     static <Q> Rule<Q> stand(Function<Q, ByteString> name) {
-        return Rule.write(KEYS, request -> NameSpan.prefix(KeySelection.queuePrefix(name.apply(request))));
+        return Rule.write(KEYS, request -> NameRange.prefix(KeySelection.queuePrefix(name.apply(request))));
     }
 
     /** Reading the leader of an election needs read permission on the prefix of its name. */
     static <Q> Rule<Q> look(Function<Q, ByteString> name) {
-        return Rule.read(KEYS, request -> NameSpan.prefix(KeySelection.queuePrefix(name.apply(request))));
+        return Rule.read(KEYS, request -> NameRange.prefix(KeySelection.queuePrefix(name.apply(request))));
     }
 
     /** Write permission on one key. */
     static <Q> Rule<Q> write(Function<Q, ByteString> key) {
-        return Rule.write(KEYS, request -> NameSpan.of(key.apply(request)));
+        return Rule.write(KEYS, request -> NameRange.of(key.apply(request)));
     }
 
     /** Reading a user needs read permission on access control, unless the caller is that user. */
     static <Q> Rule<Q> ofSelf(Function<Q, String> user) {
         return Rule.shows((rights, caller, request) -> {
             if (caller.principal().isEmpty() || !caller.principal().equals(user.apply(request))) {
-                rights.demand(ACCESS);
+                rights.require(ACCESS);
             } else {
-                rights.demandNothing();
+                rights.requireNothing();
             }
         });
     }
@@ -98,9 +98,9 @@ final class EtcdRules {
     static <Q> Rule<Q> ofOwnRole(Gate gate, Function<Q, String> role) {
         return Rule.shows((rights, caller, request) -> {
             if (!gate.table().rolesOf(caller).contains(role.apply(request))) {
-                rights.demand(ACCESS);
+                rights.require(ACCESS);
             } else {
-                rights.demandNothing();
+                rights.requireNothing();
             }
         });
     }

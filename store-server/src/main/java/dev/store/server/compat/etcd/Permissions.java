@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.Grant;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.server.compat.etcd.v3.Permission;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ import java.util.TreeMap;
 final class Permissions {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
-    private static final Comparator<NameSpan> BY_KEY =
-            Comparator.comparing(NameSpan::from, ORDER).thenComparing(span -> end(span), ORDER);
+    private static final Comparator<NameRange> BY_KEY =
+            Comparator.comparing(NameRange::from, ORDER).thenComparing(span -> end(span), ORDER);
 
     private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
@@ -32,7 +32,7 @@ final class Permissions {
 
     /** The key permissions of a role, in key order. */
     static List<Permission> of(List<Grant> grants) {
-        Map<NameSpan, Set<AccessAction>> actions = new TreeMap<>(BY_KEY);
+        Map<NameRange, Set<AccessAction>> actions = new TreeMap<>(BY_KEY);
         for (Grant grant : grants) {
             if (isAboutKeys(grant)) {
                 actions.computeIfAbsent(names(grant), span -> EnumSet.noneOf(AccessAction.class))
@@ -75,7 +75,7 @@ final class Permissions {
 
     /** The grants without the permission for exactly these keys; unchanged if there is no such permission. */
     static List<Grant> without(List<Grant> grants, ByteString key, ByteString rangeEnd) {
-        NameSpan span = NameSpan.of(KeySelection.of(start(key, rangeEnd), rangeEnd));
+        NameRange span = NameRange.of(KeySelection.of(start(key, rangeEnd), rangeEnd));
         List<Grant> after = new ArrayList<>(grants);
         after.removeIf(grant -> isAboutKeys(grant) && names(grant).equals(span));
         return after;
@@ -86,16 +86,16 @@ final class Permissions {
         return key.equals(ZERO) && !rangeEnd.isEmpty() ? ByteString.EMPTY : key;
     }
 
-    private static ByteString end(NameSpan span) {
-        if (span.equals(NameSpan.of(span.from()))) {
+    private static ByteString end(NameRange span) {
+        if (span.equals(NameRange.of(span.from()))) {
             return ByteString.EMPTY;
         }
         ByteString to = span.to();
         return to == null ? ZERO : to;
     }
 
-    private static NameSpan names(Grant grant) {
-        return grant.hasNames() ? NameSpan.of(grant.getNames()) : NameSpan.ALL;
+    private static NameRange names(Grant grant) {
+        return grant.hasNames() ? NameRange.of(grant.getNames()) : NameRange.ALL;
     }
 
     private static boolean isAboutKeys(Grant grant) {

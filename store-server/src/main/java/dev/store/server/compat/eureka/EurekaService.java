@@ -15,8 +15,8 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.ReadFilter;
 import dev.store.server.core.http.Calls;
@@ -109,13 +109,13 @@ final class EurekaService implements WholeAnswers {
     /** A list can be large, so it is serialized off the event loops. */
     private CompletableFuture<HttpResponse> list(
             ServiceRequestContext context, boolean json, Supplier<HttpData> bytes) {
-        return may(context, NameSpan.ALL)
+        return may(context, NameRange.ALL)
                 .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
     }
 
     private CompletableFuture<HttpResponse> application(ServiceRequestContext context, Route route, boolean json) {
-        return may(context, NameSpan.of(Registration.service(route.name()))).thenApply(caller -> {
-            List<KnownService> found = permitted(context, caller, route.name(), Demand::read);
+        return may(context, NameRange.of(Registration.service(route.name()))).thenApply(caller -> {
+            List<KnownService> found = permitted(context, caller, route.name(), RequiredPermission::read);
             if (route.operation() == Route.Operation.GET_INSTANCE) {
                 Shown shown = Applications.find(found, route.id());
                 if (shown == null) {
@@ -134,7 +134,7 @@ final class EurekaService implements WholeAnswers {
 
     /** A permission for some services of a namespace. */
     private interface Permission {
-        Demand of(AccessKind kind, String namespace, NameSpan names);
+        RequiredPermission of(AccessKind kind, String namespace, NameRange names);
     }
 
     /** The services of an application, without those that differ in letter case and belong to another tenant. */
@@ -143,21 +143,21 @@ final class EurekaService implements WholeAnswers {
         ReadFilter filter = gate.filter(caller, context.method() + " " + context.path());
         return applications.of(application).stream()
                 .filter(service -> filter.allows(permission.of(
-                        AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameSpan.of(service.name()))))
+                        AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameRange.of(service.name()))))
                 .toList();
     }
 
-    private CompletableFuture<Caller> may(ServiceRequestContext context, NameSpan names) {
-        return store.admit(context, Demand.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
+    private CompletableFuture<Caller> may(ServiceRequestContext context, NameRange names) {
+        return store.admit(context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
     }
 
     private CompletableFuture<HttpResponse> change(
             ServiceRequestContext context, Route route, HttpData content, boolean json) {
         // Checked first, so that the status does not tell other callers whether the instance exists.
-        Demand any = Demand.any(
+        RequiredPermission any = RequiredPermission.any(
                 AccessKind.ACCESS_KIND_SERVICES,
                 Applications.NAMESPACE,
-                NameSpan.of(Registration.service(route.name())));
+                NameRange.of(Registration.service(route.name())));
         return store.admit(context, any).thenCompose(caller -> {
             Changing.Asked asked = new Changing.Asked(
                     store.by(context),
@@ -165,7 +165,7 @@ final class EurekaService implements WholeAnswers {
                     route.id(),
                     context.queryParams(),
                     "true".equals(context.request().headers().get(REPLICATION_HEADER)),
-                    () -> permitted(context, caller, route.name(), Demand::any));
+                    () -> permitted(context, caller, route.name(), RequiredPermission::any));
             return switch (route.operation()) {
                 case REGISTER ->
                     changing.register(asked, form(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));
@@ -190,7 +190,7 @@ final class EurekaService implements WholeAnswers {
                 return CompletableFuture.completedFuture(empty(HttpStatus.OK));
             }
             // The response shows the instance, for which the permission to write is not enough.
-            return may(context, NameSpan.of(newer.get().instance().getService()))
+            return may(context, NameRange.of(newer.get().instance().getService()))
                     .thenApply(caller -> HttpResponse.of(
                             HttpStatus.CONFLICT,
                             type(json),

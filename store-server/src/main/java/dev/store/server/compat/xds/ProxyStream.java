@@ -7,8 +7,8 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.compat.xds.ResourceName.Place;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.compat.xds.v3.Node;
@@ -413,7 +413,7 @@ abstract class ProxyStream<Q, A> extends RequestStream<Q, A> {
 
     private boolean isReadable(ResourceName name) {
         return filter.allows(
-                Demand.read(AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameSpan.of(name.service())));
+                RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameRange.of(name.service())));
     }
 
     /** Records a response that is about to be sent, and returns its nonce. */

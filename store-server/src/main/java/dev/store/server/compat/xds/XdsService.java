@@ -16,8 +16,8 @@ import dev.store.api.v1.XdsGrpc;
 import dev.store.api.v1.XdsResource;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.ReadFilter;
@@ -124,8 +124,8 @@ final class XdsService implements BindableService {
     /** The resources that the caller may read. The page ends at one of them, because its cursor is a resource name. */
     private CompletableFuture<XdsDumpResponse> page(ReadFilter filter, XdsDumpRequest request, LocalDumpResponse all) {
         List<XdsResource> readable = all.getResourcesList().stream()
-                .filter(local -> filter.allows(Demand.read(
-                        AccessKind.ACCESS_KIND_SERVICES, local.getNamespace(), NameSpan.of(local.getService()))))
+                .filter(local -> filter.allows(RequiredPermission.read(
+                        AccessKind.ACCESS_KIND_SERVICES, local.getNamespace(), NameRange.of(local.getService()))))
                 .map(local -> local.getResource())
                 .toList();
         if (readable.isEmpty() && all.getMore()) {

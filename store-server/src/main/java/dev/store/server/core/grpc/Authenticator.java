@@ -3,8 +3,8 @@ package dev.store.server.core.grpc;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.AuthClaims;
 import dev.store.raft.access.Credential;
-import dev.store.raft.access.Proof;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -76,6 +76,6 @@ final class Authenticator {
         }
         String note = "the client certificate " + certificate.description()
                 + " is valid, but it names neither a user nor an identity of a provider";
-        return new Identity("", 0, new Proof(List.of(), 0, note));
+        return new Identity("", 0, new AuthClaims(List.of(), 0, note));
     }
 }

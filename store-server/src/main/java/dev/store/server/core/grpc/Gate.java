@@ -8,8 +8,8 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import io.grpc.Metadata;
 import io.grpc.ServerTransportFilter;
 import java.security.MessageDigest;
@@ -169,21 +169,21 @@ public final class Gate {
      * The permissions that are enforced on a caller: all, unless the mode is {@code enforce}. Nothing is reported, so use this only
      * to repeat a check that the method's {@link Rule} has made. Otherwise use {@link #filter} or {@link #require}.
      */
-    public Rights rights(Caller caller) {
+    public PermissionSet rights(Caller caller) {
         AccessTable table = table();
-        return table.mode() == AccessMode.ACCESS_MODE_ENFORCE ? granted(table, caller) : Rights.ALL;
+        return table.mode() == AccessMode.ACCESS_MODE_ENFORCE ? granted(table, caller) : PermissionSet.ALL;
     }
 
     /** The permissions that a caller's roles grant, whatever the mode. */
-    static Rights granted(AccessTable table, Caller caller) {
-        return table.rights(caller);
+    static PermissionSet granted(AccessTable table, Caller caller) {
+        return table.permissions(caller);
     }
 
     /**
      * Checks a permission for data that the request does not name, and fails the call without it. In {@code observe} mode the
      * denial is only reported.
      */
-    public void require(Caller caller, String method, Demand demand) {
+    public void require(Caller caller, String method, RequiredPermission demand) {
         AccessTable table = table();
         StoreException denial = denial(table, caller, demand);
         if (denial != null) {
@@ -201,12 +201,12 @@ public final class Gate {
     }
 
     /** The error for a missing permission; null if the caller has the permission, or if access control is off. */
-    static @Nullable StoreException denial(AccessTable table, Caller caller, Demand demand) {
+    static @Nullable StoreException denial(AccessTable table, Caller caller, RequiredPermission demand) {
         if (table.mode() == AccessMode.ACCESS_MODE_OFF) {
             return null;
         }
         try {
-            granted(table, caller).demand(demand);
+            granted(table, caller).require(demand);
             return null;
         } catch (StoreException e) {
             return e;
@@ -281,8 +281,8 @@ public final class Gate {
     }
 
     /** Fails, in any mode, if the caller lacks a permission that the rule requires, or if the rule checks none. */
-    static <Q> void check(Rule<Q> rule, Rights granted, Caller caller, Q request) {
-        Rights rights = granted.forOneRequest();
+    static <Q> void check(Rule<Q> rule, PermissionSet granted, Caller caller, Q request) {
+        PermissionSet rights = granted.forOneRequest();
         rule.check().check(rights, caller, request);
         rights.failUnlessChecked();
     }
@@ -296,8 +296,8 @@ public final class Gate {
      * @param what the name of the operation, for reports of denials
      */
     public CompletableFuture<Caller> admit(
-            Metadata headers, @Nullable String certificate, Caller from, String what, Demand demand) {
-        return admit(headers, certificate, from, what, (rights, caller) -> rights.demand(demand));
+            Metadata headers, @Nullable String certificate, Caller from, String what, RequiredPermission demand) {
+        return admit(headers, certificate, from, what, (rights, caller) -> rights.require(demand));
     }
 
     /**
@@ -309,7 +309,7 @@ public final class Gate {
             @Nullable String certificate,
             Caller from,
             String what,
-            BiConsumer<Rights, Caller> check) {
+            BiConsumer<PermissionSet, Caller> check) {
         AtomicReference<Caller> known = new AtomicReference<>(from);
         Supplier<Caller> admitted = () -> {
             Identity identity = identify(headers, certificate, from, what);

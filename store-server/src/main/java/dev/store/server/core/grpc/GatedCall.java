@@ -7,7 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.ScopedKey;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall;
@@ -62,7 +62,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
     private volatile String namespace = ScopedKey.DEFAULT_NAMESPACE;
 
     /** The permissions with which the latest request was admitted; null if access control was off. */
-    private volatile @Nullable Rights admittedWith;
+    private volatile @Nullable PermissionSet admittedWith;
 
     /** Whether {@code observe} mode has reported a denial of this call. Its responses are then not reported as well. */
     private volatile boolean reported;
@@ -115,7 +115,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         AccessTable table = gate.table();
         if (table.mode() != AccessMode.ACCESS_MODE_OFF && !hasOneRequest() && !rule.isPublic()) {
             try {
-                Gate.granted(table, found.caller()).demandAny();
+                Gate.granted(table, found.caller()).requireAny();
             } catch (StoreException e) {
                 deny(table, e);
             }
@@ -232,7 +232,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         if (by == null || table.mode() == AccessMode.ACCESS_MODE_OFF || answers.isOver()) {
             return request;
         }
-        Rights rights = Gate.granted(table, by.caller);
+        PermissionSet rights = Gate.granted(table, by.caller);
         admittedWith = rights;
         try {
             by.standing.demandProof();
@@ -249,7 +249,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
         return request;
     }
 
-    private void demand(Rights rights, Caller caller, Q request) {
+    private void demand(PermissionSet rights, Caller caller, Q request) {
         Gate.check(rule, rights, callers.of(caller, request), request);
     }
 
@@ -322,7 +322,7 @@ final class GatedCall<Q extends Message, A> extends ServerCall.Listener<Q> {
             return;
         }
         // A write that has been applied is acknowledged even if its permission was revoked meanwhile.
-        Rights rights = shows ? Gate.granted(table, by.caller) : admittedWith;
+        PermissionSet rights = shows ? Gate.granted(table, by.caller) : admittedWith;
         if (rights == null) {
             return;
         }

@@ -1,7 +1,7 @@
 package dev.store.server.core.grpc;
 
 import dev.store.raft.Caller;
-import dev.store.raft.access.Proof;
+import dev.store.raft.access.AuthClaims;
 import java.util.List;
 
 /**
@@ -11,13 +11,13 @@ import java.util.List;
  * @param credential the id of the stored token that was presented; 0 for none
  * @param proof mapped roles and expiry of a JWT or certificate
  */
-public record Identity(String principal, long credential, Proof proof) {
+public record Identity(String principal, long credential, AuthClaims proof) {
     /** A caller that presented no credential. */
     public static final Identity ANONYMOUS = new Identity("", 0, 0);
 
     /** An identity whose roles are stored in the cluster. */
     public Identity(String principal, long credential, long expiresAtMs) {
-        this(principal, credential, expiresAtMs == 0 ? Proof.NONE : new Proof(List.of(), expiresAtMs, ""));
+        this(principal, credential, expiresAtMs == 0 ? AuthClaims.NONE : new AuthClaims(List.of(), expiresAtMs, ""));
     }
 
     /** When the JWT or certificate expires, in ms since 1970; 0 if there is neither. */

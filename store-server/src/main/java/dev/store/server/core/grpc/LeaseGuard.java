@@ -9,9 +9,9 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.LeaseAccess;
 import dev.store.raft.keyspace.ScopedKey;
@@ -110,15 +110,15 @@ public final class LeaseGuard {
 
     /** Fails unless the caller may read every key on these leases of its namespace. It may read files. */
     public void requireReadableKeys(Caller caller, String method, Stream<LeaseState> leases) {
-        Rights rights = gate.table().rights(caller);
+        PermissionSet rights = gate.table().permissions(caller);
         String namespace = caller.namespace();
-        if (gate.isOpen() || rights.allows(Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameSpan.ALL))) {
+        if (gate.isOpen() || rights.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.ALL))) {
             return;
         }
         leases.filter(lease -> lease.namespace().equals(namespace))
                 .flatMap(lease -> replica.leaseKeys(lease.id()).stream())
                 .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
-                .map(key -> Demand.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameSpan.of(ScopedKey.key(key))))
+                .map(key -> RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(ScopedKey.key(key))))
                 .filter(demand -> !rights.allows(demand))
                 .findFirst()
                 .ifPresent(missing -> gate.require(caller, method, missing));
@@ -191,6 +191,6 @@ public final class LeaseGuard {
 
     private LeaseAccess access(Caller caller) {
         AccessTable table = gate.table();
-        return LeaseAccess.of(table, caller.principal(), table.rights(caller));
+        return LeaseAccess.of(table, caller.principal(), table.permissions(caller));
     }
 }

@@ -1,7 +1,7 @@
 package dev.store.server.core.grpc;
 
 import dev.store.raft.Caller;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -92,7 +92,7 @@ public final class LocalChannel implements AutoCloseable {
      * @param transport the transport's name, such as {@code http}
      * @param check throws if the request is denied
      */
-    public CompletableFuture<Caller> authorize(Client client, String transport, BiConsumer<Rights, Caller> check) {
+    public CompletableFuture<Caller> authorize(Client client, String transport, BiConsumer<PermissionSet, Caller> check) {
         Metadata credential = new Metadata();
         putIfPresent(credential, Gate.AUTHORIZATION, client.credential());
         return gate.admit(

@@ -4,7 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Demand;
+import dev.store.raft.access.RequiredPermission;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ public final class ReadFilter {
     private final Gate gate;
     private final Caller caller;
     private final String method;
-    private final Set<Demand> reported = new HashSet<>();
+    private final Set<RequiredPermission> reported = new HashSet<>();
     private @Nullable AccessTable reportedFor;
 
     ReadFilter(Gate gate, Caller caller, String method) {
@@ -30,7 +30,7 @@ public final class ReadFilter {
     }
 
     /** Whether data that needs this permission may be sent. */
-    public boolean allows(Demand demand) {
+    public boolean allows(RequiredPermission demand) {
         AccessTable table = gate.table();
         if (table.mode() == AccessMode.ACCESS_MODE_OFF
                 || Gate.granted(table, caller).allows(demand)) {

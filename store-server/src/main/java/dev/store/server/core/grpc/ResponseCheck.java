@@ -9,9 +9,9 @@ import com.google.protobuf.WireFormat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -130,7 +130,7 @@ final class ResponseCheck {
      *
      * @param response a message, its serialized form, or an {@link EncodedResponse}
      */
-    void check(Object response, Rights rights, String namespace) {
+    void check(Object response, PermissionSet rights, String namespace) {
         if (response instanceof EncodedResponse encoded) {
             check(encoded.data(), rights, Objects.requireNonNullElse(encoded.namespace(), namespace));
         } else if (!readsEverything(rights, namespace)) {
@@ -138,9 +138,9 @@ final class ResponseCheck {
         }
     }
 
-    private boolean readsEverything(Rights rights, String namespace) {
+    private boolean readsEverything(PermissionSet rights, String namespace) {
         for (AccessKind kind : kinds) {
-            if (!rights.allows(Demand.read(kind, namespace, NameSpan.ALL))) {
+            if (!rights.allows(RequiredPermission.read(kind, namespace, NameRange.ALL))) {
                 return false;
             }
         }
@@ -149,10 +149,10 @@ final class ResponseCheck {
 
     /** One pass over one response. */
     private final class Scan {
-        private final Rights rights;
+        private final PermissionSet rights;
         private final String namespace;
 
-        Scan(Rights rights, String namespace) {
+        Scan(PermissionSet rights, String namespace) {
             this.rights = rights;
             this.namespace = namespace;
         }
@@ -219,7 +219,7 @@ final class ResponseCheck {
             for (int i = 1; i < parts.length; i++) {
                 name = name.concat(SLASH).concat(parts[i]);
             }
-            if (!rights.allows(Demand.read(type.kind(), namespace, NameSpan.of(name)))) {
+            if (!rights.allows(RequiredPermission.read(type.kind(), namespace, NameRange.of(name)))) {
                 // The caller may not learn the name either.
                 throw new StoreException(
                         ErrorCode.PERMISSION_DENIED,

@@ -3,9 +3,9 @@ package dev.store.server.core.grpc;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The permissions that the requests of a method need. Every method of every interface has a rule. A request for which
  * the rule checks no permission is denied, so a public method must be declared as public: {@link #open}, {@link #login}
- * or {@link Rights#demandNothing}.
+ * or {@link PermissionSet#requireNothing}.
  *
  * @param check fails with {@code PERMISSION_DENIED} if the caller lacks a permission that the request needs
  * @param shows whether a request is read-only and returns stored data; its response is withheld if the caller has lost
@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * @param <Q> the request type
  */
 public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolean apart, Noted noted, boolean proves) {
-    private static final Check<Object> PUBLIC = (rights, caller, request) -> rights.demandNothing();
+    private static final Check<Object> PUBLIC = (rights, caller, request) -> rights.requireNothing();
 
     /** How successful requests are recorded in the audit log. */
     public enum Noted {
@@ -54,7 +54,7 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
     /** Checks a request against the caller's permissions. */
     @FunctionalInterface
     public interface Check<Q> {
-        void check(Rights rights, Caller caller, Q request);
+        void check(PermissionSet rights, Caller caller, Q request);
     }
 
     /** Whether the method deliberately needs no permission. */
@@ -79,7 +79,7 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
 
     /** The rule of a method that any caller with at least one permission may call. */
     public static <Q> Rule<Q> known() {
-        return shows((rights, caller, request) -> rights.demandAny());
+        return shows((rights, caller, request) -> rights.requireAny());
     }
 
     /** The rule of a method that reads stored data. */
@@ -97,32 +97,32 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
 
     /** The rule of a method that changes leases. The keys that are deleted with a lease are checked at apply. */
     public static <Q> Rule<Q> leases() {
-        return changes((rights, caller, request) -> rights.demandLeases(caller.namespace()));
+        return changes((rights, caller, request) -> rights.requireLeaseWrite(caller.namespace()));
     }
 
     /** The rule of a method that reads leases. */
     public static <Q> Rule<Q> leasesShown() {
-        return shows((rights, caller, request) -> rights.demandLeasesShown(caller.namespace()));
+        return shows((rights, caller, request) -> rights.requireLeaseRead(caller.namespace()));
     }
 
     /** The rule of a method that needs a cluster-wide permission, on the cluster or on access control. */
     public static <Q> Rule<Q> of(AccessKind kind, AccessAction action) {
-        Demand demand = Demand.of(kind, action);
+        RequiredPermission demand = RequiredPermission.of(kind, action);
         return new Rule<>(
-                (rights, caller, request) -> rights.demand(demand),
+                (rights, caller, request) -> rights.require(demand),
                 request -> action == AccessAction.ACCESS_ACTION_READ,
                 false,
                 action == AccessAction.ACCESS_ACTION_READ ? Noted.NEVER : Noted.AS_ACT);
     }
 
     /** The rule of a method that reads a range of names. */
-    public static <Q> Rule<Q> read(AccessKind kind, Function<? super Q, NameSpan> names) {
+    public static <Q> Rule<Q> read(AccessKind kind, Function<? super Q, NameRange> names) {
         return shows((rights, caller, request) ->
-                rights.demand(Demand.read(kind, caller.namespace(), names.apply(request))));
+                rights.require(RequiredPermission.read(kind, caller.namespace(), names.apply(request))));
     }
 
     /** The rule of a method that writes a range of names. */
-    public static <Q> Rule<Q> write(AccessKind kind, Function<? super Q, NameSpan> names) {
+    public static <Q> Rule<Q> write(AccessKind kind, Function<? super Q, NameRange> names) {
         return writeEach(kind, request -> List.of(names.apply(request)));
     }
 
@@ -130,20 +130,20 @@ public record Rule<Q>(Check<? super Q> check, Predicate<? super Q> shows, boolea
      * The rule of a method that writes several names. Any caller with a permission may send an empty list, which the
      * service then rejects as invalid.
      */
-    public static <Q> Rule<Q> writeEach(AccessKind kind, Function<? super Q, List<NameSpan>> names) {
+    public static <Q> Rule<Q> writeEach(AccessKind kind, Function<? super Q, List<NameRange>> names) {
         return changes((rights, caller, request) -> {
-            List<NameSpan> written = names.apply(request);
+            List<NameRange> written = names.apply(request);
             if (written.isEmpty()) {
-                rights.demandAny();
+                rights.requireAny();
             }
-            written.forEach(name -> rights.demand(Demand.write(kind, caller.namespace(), name)));
+            written.forEach(name -> rights.require(RequiredPermission.write(kind, caller.namespace(), name)));
         });
     }
 
     /** The rule of a method that needs the {@code manage} permission on a range of names. */
-    public static <Q> Rule<Q> manage(AccessKind kind, Function<? super Q, NameSpan> names) {
+    public static <Q> Rule<Q> manage(AccessKind kind, Function<? super Q, NameRange> names) {
         Rule<Q> rule = changes((rights, caller, request) ->
-                rights.demand(Demand.manage(kind, caller.namespace(), names.apply(request))));
+                rights.require(RequiredPermission.manage(kind, caller.namespace(), names.apply(request))));
         return rule.act();
     }
 

@@ -5,9 +5,9 @@ import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.LeaseAccess;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
@@ -28,11 +28,11 @@ public final class ShownLeases {
     private final LeaseAccess access;
     private final boolean all;
 
-    private ShownLeases(Replica replica, Caller caller, AccessTable table, Rights rights) {
+    private ShownLeases(Replica replica, Caller caller, AccessTable table, PermissionSet rights) {
         this.replica = replica;
         this.namespace = caller.namespace();
         this.access = LeaseAccess.of(table, caller.principal(), rights);
-        this.all = HELD.stream().allMatch(kind -> rights.allows(Demand.any(kind, namespace, NameSpan.ALL)));
+        this.all = HELD.stream().allMatch(kind -> rights.allows(RequiredPermission.any(kind, namespace, NameRange.ALL)));
     }
 
     /**
@@ -45,13 +45,13 @@ public final class ShownLeases {
     /** The leases that a caller may see under the current access control mode. */
     public static ShownLeases to(Caller caller, Replica replica) {
         AccessTable table = replica.access();
-        return new ShownLeases(replica, caller, table, table.inForce(caller));
+        return new ShownLeases(replica, caller, table, table.effectivePermissions(caller));
     }
 
     /** The leases that a caller could see if access control were enforced. */
     static ShownLeases ifEnforced(Caller caller, Replica replica) {
         AccessTable table = replica.access();
-        return new ShownLeases(replica, caller, table, table.rights(caller));
+        return new ShownLeases(replica, caller, table, table.permissions(caller));
     }
 
     /** Whether the caller may see a lease of its namespace. It may read from disk. */

@@ -8,8 +8,8 @@ import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.LoginResponse;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.grpc.LocalChannel;
@@ -96,15 +96,15 @@ public final class Calls implements AutoCloseable {
      * Checks a permission for an operation that makes no gRPC call. Completes with the caller, or fails with the
      * denial.
      */
-    public CompletableFuture<Caller> admit(ServiceRequestContext request, Demand demand) {
-        return admit(request, (rights, caller) -> rights.demand(demand));
+    public CompletableFuture<Caller> admit(ServiceRequestContext request, RequiredPermission demand) {
+        return admit(request, (rights, caller) -> rights.require(demand));
     }
 
     /**
      * Like the other overload, with an arbitrary check of the caller's permissions. The check throws to deny the
      * request.
      */
-    public CompletableFuture<Caller> admit(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
+    public CompletableFuture<Caller> admit(ServiceRequestContext request, BiConsumer<PermissionSet, Caller> check) {
         PermissionChecks.markChecked(request);
         return authenticate(request, check);
     }
@@ -121,7 +121,7 @@ public final class Calls implements AutoCloseable {
         });
     }
 
-    private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<Rights, Caller> check) {
+    private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<PermissionSet, Caller> check) {
         return channel.authorize(client(request), HTTP, check);
     }
 

@@ -8,7 +8,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
-import dev.store.raft.access.Demand;
+import dev.store.raft.access.RequiredPermission;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class Routes {
 
     /** Adds a path that needs a cluster-wide permission. */
     public Routes add(String path, AccessKind kind, AccessAction action, HttpService service) {
-        Demand demand = Demand.of(kind, action);
+        RequiredPermission demand = RequiredPermission.of(kind, action);
         return add(
                 path,
                 (context, request) -> HttpResponse.of(calls.admit(context, demand)

@@ -5,8 +5,8 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.KeySelector;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.Gate;
 import java.util.function.Function;
 
@@ -22,7 +22,7 @@ import java.util.function.Function;
 public record WatchLimits(int perStream, int perMember, Gate gate, Function<String, Runnable> perNamespace) {
     /** Throws unless the caller may read all of these keys in its namespace. */
     public void demand(Caller caller, KeySelector keys) {
-        gate.rights(caller).demand(Demand.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameSpan.of(keys)));
+        gate.rights(caller).require(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameRange.of(keys)));
     }
 
     /** Throws if one more watch would exceed a limit. */

@@ -35,7 +35,7 @@ import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.api.v1.SetAccessModeResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Demand;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code store.v1.Access} service: logins, and the administration of users, roles and tokens (RBAC). */
 final class AccessService implements BindableService {
-    private static final Demand READ = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final RequiredPermission READ = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
     private final Accounts accounts;
     private final Gate gate;
@@ -121,9 +121,9 @@ final class AccessService implements BindableService {
     private static Rule<CheckAccessRequest> aboutOthers() {
         return Rule.shows((rights, caller, request) -> {
             if (!Who.isSelf(caller, request.getPrincipal())) {
-                rights.demand(READ);
+                rights.require(READ);
             } else {
-                rights.demandNothing();
+                rights.requireNothing();
             }
         });
     }

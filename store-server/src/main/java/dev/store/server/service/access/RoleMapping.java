@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Proof;
+import dev.store.raft.access.AuthClaims;
 import dev.store.server.core.grpc.Identity;
 import dev.store.server.settings.IdentityProvider;
 import dev.store.server.settings.RoleRule;
@@ -50,7 +50,7 @@ final class RoleMapping {
         return new Identity(
                 AccessTable.PROVIDER_PREFIX + provider.name() + ":" + subject,
                 0,
-                new Proof(List.copyOf(roles), expiresAtMs, ""));
+                new AuthClaims(List.copyOf(roles), expiresAtMs, ""));
     }
 
     /** A template yields only roles that an administrator created, never a built-in one. */

@@ -12,10 +12,10 @@ import dev.store.api.v1.WhoAmIResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Credential;
-import dev.store.raft.access.Demand;
 import dev.store.raft.access.HeldGrant;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.access.AccountRules;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
@@ -49,7 +49,7 @@ final class Who {
                 .setHeader(headers.now())
                 .setPrincipal(principal)
                 .addAllRoles(table.rolesOf(caller))
-                .addAllGrants(table.rights(caller).grants().stream()
+                .addAllGrants(table.permissions(caller).grants().stream()
                         .map(HeldGrant::grant)
                         .toList())
                 .setExpiresAtMs(stored == null ? caller.claims().expiresAtMs() : stored.expiresAtMs())
@@ -63,10 +63,10 @@ final class Who {
         if (!self) {
             demandKnown(table, request.getPrincipal());
         }
-        Demand demand = demand(caller, request);
-        Rights rights = self ? table.rights(caller) : table.rights(request.getPrincipal());
+        RequiredPermission demand = demand(caller, request);
+        PermissionSet rights = self ? table.permissions(caller) : table.permissions(request.getPrincipal());
         CheckAccessResponse.Builder answer = CheckAccessResponse.newBuilder().setHeader(headers.now());
-        List<HeldGrant> deciding = rights.deciding(demand);
+        List<HeldGrant> deciding = rights.decidingGrants(demand);
         if (deciding.isEmpty()) {
             return answer.setReason(reason(rights, demand)).build();
         }
@@ -75,7 +75,7 @@ final class Who {
         return answer.setAllowed(true).build();
     }
 
-    private static Demand demand(Caller caller, CheckAccessRequest request) {
+    private static RequiredPermission demand(Caller caller, CheckAccessRequest request) {
         AccessKind kind = request.getKind();
         AccessAction action = request.getAction();
         if (kind == AccessKind.ACCESS_KIND_UNSPECIFIED || kind == AccessKind.UNRECOGNIZED) {
@@ -85,17 +85,17 @@ final class Who {
             throw AccountRules.invalid("action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
         }
         return kind == AccessKind.ACCESS_KIND_CLUSTER || kind == AccessKind.ACCESS_KIND_ACCESS
-                ? Demand.of(kind, action)
-                : new Demand(
+                ? RequiredPermission.of(kind, action)
+                : new RequiredPermission(
                         List.of(action),
                         kind,
                         caller.namespace(),
-                        request.hasNames() ? NameSpan.of(request.getNames()) : NameSpan.ALL);
+                        request.hasNames() ? NameRange.of(request.getNames()) : NameRange.ALL);
     }
 
-    private static String reason(Rights rights, Demand demand) {
+    private static String reason(PermissionSet rights, RequiredPermission demand) {
         try {
-            rights.demand(demand);
+            rights.require(demand);
             return "";
         } catch (StoreException e) {
             return String.valueOf(e.getMessage());

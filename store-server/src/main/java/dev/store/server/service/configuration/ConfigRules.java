@@ -10,8 +10,8 @@ import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.Rule;
 import java.util.List;
 import java.util.function.Function;
@@ -27,14 +27,14 @@ final class ConfigRules {
     static final Rule<ConfigPublishRequest> PUBLISH = new Rule<>(
             (rights, caller, request) -> {
                 for (ConfigDraft draft : request.getDraftsList()) {
-                    NameSpan entry = entry(draft.getKey());
-                    rights.demand(Demand.write(KIND, caller.namespace(), entry));
+                    NameRange entry = entry(draft.getKey());
+                    rights.require(RequiredPermission.write(KIND, caller.namespace(), entry));
                     if (request.getDryRun()) {
-                        rights.demand(Demand.read(KIND, caller.namespace(), entry));
+                        rights.require(RequiredPermission.read(KIND, caller.namespace(), entry));
                     }
                 }
                 // The service rejects an empty list as invalid.
-                rights.demandAny();
+                rights.requireAny();
             },
             ConfigPublishRequest::getDryRun,
             false);
@@ -46,13 +46,13 @@ final class ConfigRules {
     static final Rule<ConfigSubscribeRequest> SUBSCRIBE = Rule.shows((rights, caller, request) -> {
         if (!request.hasStart()) {
             // An acknowledgement is accepted only for an entry that the subscription covers.
-            rights.demandAny();
+            rights.requireAny();
             return;
         }
         ConfigSubscription start = request.getStart();
         String namespace = caller.in(start.getNamespace()).namespace();
-        for (NameSpan names : names(start)) {
-            rights.demand(Demand.read(KIND, namespace, names));
+        for (NameRange names : names(start)) {
+            rights.require(RequiredPermission.read(KIND, namespace, names));
         }
     });
 
@@ -70,8 +70,8 @@ final class ConfigRules {
     }
 
     /** The read permission for an entry that a request refers to indirectly. */
-    static Demand toRead(EntryName name) {
-        return Demand.read(KIND, name.namespace(), NameSpan.of(name.group() + "/" + name.name()));
+    static RequiredPermission toRead(EntryName name) {
+        return RequiredPermission.read(KIND, name.namespace(), NameRange.of(name.group() + "/" + name.name()));
     }
 
     /** Requires read permission on a group, or on all groups if the group is empty. */
@@ -88,23 +88,23 @@ final class ConfigRules {
     static <Q> Rule<Q> manage(Function<Q, String> group, Function<Q, String> name) {
         return Rule.manage(KIND, request -> {
             String named = name.apply(request);
-            return named.isEmpty() ? group(group.apply(request), "") : NameSpan.of(group.apply(request) + "/" + named);
+            return named.isEmpty() ? group(group.apply(request), "") : NameRange.of(group.apply(request) + "/" + named);
         });
     }
 
     /** The entries of a group that have a name prefix. */
-    static NameSpan group(String group, String namePrefix) {
-        return group.isEmpty() ? NameSpan.ALL : NameSpan.prefix(ByteString.copyFromUtf8(group + "/" + namePrefix));
+    static NameRange group(String group, String namePrefix) {
+        return group.isEmpty() ? NameRange.ALL : NameRange.prefix(ByteString.copyFromUtf8(group + "/" + namePrefix));
     }
 
-    static NameSpan entry(ConfigKey key) {
-        return NameSpan.of(key.getGroup() + "/" + key.getName());
+    static NameRange entry(ConfigKey key) {
+        return NameRange.of(key.getGroup() + "/" + key.getName());
     }
 
     /** The names that a subscription covers: the whole namespace if it lists no entry and no group. */
-    private static List<NameSpan> names(ConfigSubscription start) {
+    private static List<NameRange> names(ConfigSubscription start) {
         if (start.getEntriesCount() == 0 && start.getGroupsCount() == 0) {
-            return List.of(NameSpan.ALL);
+            return List.of(NameRange.ALL);
         }
         return Stream.concat(
                         start.getEntriesList().stream().map(ConfigRules::entry),

@@ -9,8 +9,8 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigPolicyRecord;
@@ -138,10 +138,10 @@ final class Judge {
             Consumer<String> requireWrite = other -> gate.require(
                     caller,
                     method,
-                    Demand.write(
+                    RequiredPermission.write(
                             AccessKind.ACCESS_KIND_CONFIGURATION,
                             caller.namespace(),
-                            NameSpan.of(group + "/" + other)));
+                            NameRange.of(group + "/" + other)));
             if (!drafts.isEmpty() && rule.checkTogether(caller.namespace(), drafts, requireWrite)) {
                 command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), revision);
             }

@@ -31,9 +31,9 @@ import dev.store.api.v1.UpdateCheckResponse;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.api.v1.UpdateInstanceResponse;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.Requests;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.grpc.Gate;
@@ -62,7 +62,7 @@ final class DiscoveryService {
 
     private static final Rule<HeartbeatRequest> BEATS =
             Rule.writeEach(AccessKind.ACCESS_KIND_SERVICES, request -> request.getRefsList().stream()
-                    .map(ref -> NameSpan.of(ref.getService()))
+                    .map(ref -> NameRange.of(ref.getService()))
                     .distinct()
                     .toList());
 
@@ -91,13 +91,13 @@ final class DiscoveryService {
                         DiscoveryGrpc.getDeregisterMethod(),
                         Rule.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameSpan.of(request.getRef().getService())),
+                                request -> NameRange.of(request.getRef().getService())),
                         this::deregister)
                 .answer(
                         DiscoveryGrpc.getUpdateInstanceMethod(),
                         Rule.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameSpan.of(request.getRef().getService())),
+                                request -> NameRange.of(request.getRef().getService())),
                         this::updateInstance)
                 .answer(DiscoveryGrpc.getHeartbeatMethod(), BEATS, this::beat)
                 .answerInOrder(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, HEARTBEATS_AT_ONCE, this::beat)
@@ -105,30 +105,30 @@ final class DiscoveryService {
                         DiscoveryGrpc.getUpdateCheckMethod(),
                         Rule.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameSpan.of(request.getRef().getService())),
+                                request -> NameRange.of(request.getRef().getService())),
                         this::updateCheck)
                 .answer(
                         DiscoveryGrpc.getSetPolicyMethod(),
-                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.of(request.getService())),
+                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::setPolicy)
                 .answer(
                         DiscoveryGrpc.getForgetServiceMethod(),
-                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.of(request.getService())),
+                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::forgetService)
                 .answer(
                         DiscoveryGrpc.getListServicesMethod(),
                         Rule.read(
-                                AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.prefix(request.getPrefixBytes())),
+                                AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.prefix(request.getPrefixBytes())),
                         this::listServices)
                 .answerEncoded(
                         DiscoveryGrpc.getResolveMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameSpan.of(request.getService())),
+                        Rule.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::resolve)
                 .serveEncoded(
                         DiscoveryGrpc.getWatchServicesMethod(),
                         Rule.read(
                                 AccessKind.ACCESS_KIND_SERVICES,
-                                request -> request.hasService() ? NameSpan.of(request.getService()) : NameSpan.ALL),
+                                request -> request.hasService() ? NameRange.of(request.getService()) : NameRange.ALL),
                         (caller, request, call) -> {
                             quotas.countCallAsWatch(caller.namespace());
                             watches.open(caller, request, call, sources);
@@ -137,18 +137,18 @@ final class DiscoveryService {
     }
 
     /** An alias check shows the health of another service, so it needs the permission to read that service. */
-    private static void demandRegistration(Rights rights, Caller caller, RegisterRequest request) {
+    private static void demandRegistration(PermissionSet rights, Caller caller, RegisterRequest request) {
         AccessKind kind = AccessKind.ACCESS_KIND_SERVICES;
-        rights.demand(Demand.write(
-                kind, caller.namespace(), NameSpan.of(request.getInstance().getService())));
+        rights.require(RequiredPermission.write(
+                kind, caller.namespace(), NameRange.of(request.getInstance().getService())));
         for (InstanceRef replaced : request.getReplacesList()) {
-            rights.demand(Demand.write(kind, caller.namespace(), NameSpan.of(replaced.getService())));
+            rights.require(RequiredPermission.write(kind, caller.namespace(), NameRange.of(replaced.getService())));
         }
         for (Check check : request.getInstance().getChecksList()) {
             if (check.hasAlias()) {
                 String service = check.getAlias().getService();
-                rights.demand(
-                        Demand.read(kind, caller.namespace(), service.isEmpty() ? NameSpan.ALL : NameSpan.of(service)));
+                rights.require(
+                        RequiredPermission.read(kind, caller.namespace(), service.isEmpty() ? NameRange.ALL : NameRange.of(service)));
             }
         }
     }
@@ -197,8 +197,8 @@ final class DiscoveryService {
         if (before == null || before.instance().getAddress().equals(instance.getAddress())) {
             return "";
         }
-        Demand toSee =
-                Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(instance.getService()));
+        RequiredPermission toSee =
+                RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(instance.getService()));
         ReadFilter filter =
                 gate.filter(caller, DiscoveryGrpc.getRegisterMethod().getFullMethodName());
         return filter.allows(toSee) ? before.instance().getAddress() : "";

@@ -22,7 +22,7 @@ import dev.store.api.v1.TxnResult;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.ConsulKeys;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RequestRights;
 import dev.store.raft.keyspace.Requests;
@@ -45,13 +45,13 @@ import org.jspecify.annotations.Nullable;
 public final class KvService implements BindableService {
     private static final Rule<RangeRequest> RANGE = Rule.read(
             AccessKind.ACCESS_KIND_KEYS,
-            request -> NameSpan.of(request.getRange().getKeys()));
+            request -> NameRange.of(request.getRange().getKeys()));
 
     private static final Rule<TxnRequest> TXN = new Rule<>(
             (rights, caller, request) -> {
                 RequestRights.demand(rights, caller.namespace(), request.getTxn());
                 // An empty transaction names no key, but returns the revision.
-                rights.demandAny();
+                rights.requireAny();
             },
             request -> !TxnRequests.writes(request.getTxn()),
             false);
@@ -73,7 +73,7 @@ public final class KvService implements BindableService {
         return new ServiceMethods(KVGrpc.getServiceDescriptor(), Caller.STORE)
                 .answer(
                         KVGrpc.getGetMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_KEYS, request -> NameSpan.of(request.getKey())),
+                        Rule.read(AccessKind.ACCESS_KIND_KEYS, request -> NameRange.of(request.getKey())),
                         this::get)
                 .answer(KVGrpc.getRangeMethod(), RANGE, this::range)
                 .serve(KVGrpc.getStreamRangeMethod(), RANGE, streams::start)

@@ -5,8 +5,8 @@ import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.WatchRequest;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.watch.WatchHub;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.watch.WatchBinding;
@@ -21,12 +21,12 @@ public final class WatchService implements BindableService {
     private static final Rule<WatchRequest> SEEN = Rule.<WatchRequest>shows((rights, caller, request) -> {
                 if (request.hasCreate()) {
                     WatchCreate create = request.getCreate();
-                    rights.demand(Demand.read(
+                    rights.require(RequiredPermission.read(
                             AccessKind.ACCESS_KIND_KEYS,
                             caller.in(create.getNamespace()).namespace(),
-                            NameSpan.of(create.getKeys())));
+                            NameRange.of(create.getKeys())));
                 } else {
-                    rights.demandAny();
+                    rights.requireAny();
                 }
             })
             .each();

@@ -14,7 +14,7 @@ import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.ObserveLockRequest;
 import dev.store.api.v1.ObserveLockResponse;
 import dev.store.raft.Caller;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.Requests;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -46,59 +46,59 @@ final class LockService implements BindableService {
         return new ServiceMethods(LocksGrpc.getServiceDescriptor(), Caller.STORE)
                 .serve(
                         LocksGrpc.getLockMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::lock)
                 .answer(
                         LocksGrpc.getUnlockMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         holds::unlock)
                 .answer(
                         LocksGrpc.getVerifyMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         reads::verify)
                 .answer(
                         LocksGrpc.getRenewLockMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         holds::renew)
                 .answer(
                         LocksGrpc.getProclaimMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         holds::proclaim)
                 .serve(
                         LocksGrpc.getObserveLockMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::observe)
                 .answer(
                         LocksGrpc.getDescribeLockMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         reads::describe)
                 .answer(
                         LocksGrpc.getListLocksMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.prefix(request.getPrefixBytes())),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
                         reads::list)
                 .serve(
                         LocksGrpc.getEnterBarrierMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::enterBarrier)
                 .serve(
                         LocksGrpc.getLeaveBarrierMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::leaveBarrier)
                 .answer(
                         LocksGrpc.getCreateLatchMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         latches::create)
                 .answer(
                         LocksGrpc.getCountDownMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         latches::countDown)
                 .serve(
                         LocksGrpc.getAwaitLatchMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::awaitLatch)
                 .answer(
                         LocksGrpc.getDeleteLatchMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameSpan.of(request.getName())),
+                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         latches::delete)
                 .bound();
     }

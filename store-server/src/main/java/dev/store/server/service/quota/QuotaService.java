@@ -13,8 +13,8 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.SetQuotaResponse;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
@@ -39,7 +39,7 @@ import java.util.function.Predicate;
  * {@code default}.
  */
 final class QuotaService implements BindableService {
-    private static final Demand ALL = Demand.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final RequiredPermission ALL = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
     private static final List<AccessKind> DATA = List.of(
             AccessKind.ACCESS_KIND_KEYS,
             AccessKind.ACCESS_KIND_SERVICES,
@@ -99,16 +99,16 @@ final class QuotaService implements BindableService {
         }
     }
 
-    private static void check(Rights rights, Caller caller, ListQuotasRequest request) {
+    private static void check(PermissionSet rights, Caller caller, ListQuotasRequest request) {
         if (request.getNamespace().isEmpty() || maySee(rights, caller.namespace())) {
-            rights.demandAny();
+            rights.requireAny();
         } else {
-            rights.demand(ALL);
+            rights.require(ALL);
         }
     }
 
     /** A caller can see the quota and usage of each namespace in which it has a permission. */
-    private static boolean maySee(Rights rights, String namespace) {
+    private static boolean maySee(PermissionSet rights, String namespace) {
         return rights.allows(ALL)
                 || DATA.stream().anyMatch(kind -> ACTIONS.stream()
                         .anyMatch(action -> rights.allowsSome(action, kind, namespace)));

@@ -15,8 +15,8 @@ import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficStep;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.ReadFilter;
@@ -91,7 +91,7 @@ final class Explainer {
     Predicate<String> readableServices(Caller caller, String method) {
         ReadFilter filter = gate.filter(caller, method);
         return service ->
-                filter.allows(Demand.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameSpan.of(service)));
+                filter.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 
     TrafficExplainResponse.Builder explain(Caller caller, TrafficExplainRequest request) {

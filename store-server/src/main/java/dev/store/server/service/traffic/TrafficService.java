@@ -13,8 +13,8 @@ import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.Requests;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.grpc.Headers;
@@ -33,10 +33,10 @@ final class TrafficService {
 
     private static final Rule<TrafficWatchRequest> WATCH = Rule.shows((rights, caller, request) -> {
         if (request.getServicesCount() == 0) {
-            rights.demand(Demand.read(KIND, caller.namespace(), entry("")));
+            rights.require(RequiredPermission.read(KIND, caller.namespace(), entry("")));
         }
         for (String service : request.getServicesList()) {
-            rights.demand(Demand.read(KIND, caller.namespace(), entry(service)));
+            rights.require(RequiredPermission.read(KIND, caller.namespace(), entry(service)));
         }
     });
 
@@ -63,11 +63,11 @@ final class TrafficService {
     }
 
     /** The name of a service's policy entry for permission checks. An empty service means all policies. */
-    private static NameSpan entry(String service) {
+    private static NameRange entry(String service) {
         String name = PolicyRule.GROUP + "/" + service;
         return service.isEmpty()
-                ? NameSpan.prefix(com.google.protobuf.ByteString.copyFromUtf8(name))
-                : NameSpan.of(name);
+                ? NameRange.prefix(com.google.protobuf.ByteString.copyFromUtf8(name))
+                : NameRange.of(name);
     }
 
     ServerServiceDefinition bound() {

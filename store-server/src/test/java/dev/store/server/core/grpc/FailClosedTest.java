@@ -10,7 +10,7 @@ import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.RangeChunk;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.v1.AccessUserRecord;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +83,7 @@ class FailClosedTest extends GatedCallFixture {
     void aRuleThatChecksNoPermissionDeniesEvenAnAdministrator() {
         Caller caller = Caller.anonymous("", Caller.STORE);
 
-        assertThatThrownBy(() -> Gate.check(Rule.shows((rights, by, request) -> {}), Rights.ALL, caller, ""))
+        assertThatThrownBy(() -> Gate.check(Rule.shows((rights, by, request) -> {}), PermissionSet.ALL, caller, ""))
                 .hasMessageContaining("names nothing that a permission could be checked for");
     }
 

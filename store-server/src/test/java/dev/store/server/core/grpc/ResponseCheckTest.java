@@ -21,7 +21,7 @@ import dev.store.api.v1.TxnResponse;
 import dev.store.api.v1.WatchResponse;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.access.Rights;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessUserRecord;
 import java.util.List;
@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that each kind of record is found in a response, whether the response is a message or already serialized. */
 class ResponseCheckTest {
-    private static final Rights OWN = ownNames();
+    private static final PermissionSet OWN = ownNames();
 
     private record Frame(ByteString data, String namespace) implements EncodedResponse {}
 
-    private static Rights ownNames() {
+    private static PermissionSet ownNames() {
         AccessRoleRecord.Builder role = AccessRoleRecord.newBuilder();
         for (AccessKind kind : List.of(
                 AccessKind.ACCESS_KIND_KEYS,
@@ -50,7 +50,7 @@ class ResponseCheckTest {
         return AccessTable.empty()
                 .withRole("own", role.build())
                 .withUser("alice", AccessUserRecord.newBuilder().addRoles("own").build())
-                .rights("alice");
+                .permissions("alice");
     }
 
     @Test

@@ -11,8 +11,8 @@ import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.WatchRequest;
 import dev.store.raft.Caller;
-import dev.store.raft.access.Demand;
-import dev.store.raft.access.NameSpan;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
@@ -31,7 +31,7 @@ final class WatchedServices {
     private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
 
     private static final Rule<RangeRequest> RANGE =
-            Rule.read(KEYS, request -> NameSpan.of(request.getRange().getKeys()));
+            Rule.read(KEYS, request -> NameRange.of(request.getRange().getKeys()));
 
     final List<String> served = new ArrayList<>();
     final CompletableFuture<GetResponse> got = new CompletableFuture<>();
@@ -56,7 +56,7 @@ final class WatchedServices {
                                 KVGrpc.getPutMethod(),
                                 Rule.write(
                                         KEYS,
-                                        request -> NameSpan.of(request.getPut().getKey())),
+                                        request -> NameRange.of(request.getPut().getKey())),
                                 (caller, request) -> put)
                         .serve(KVGrpc.getStreamRangeMethod(), RANGE, (caller, request, call) -> {
                             served.add("range "
@@ -76,7 +76,7 @@ final class WatchedServices {
                         .open(
                                 WatchGrpc.getWatchMethod(),
                                 Rule.<WatchRequest>shows((rights, caller, request) ->
-                                                rights.demand(Demand.read(KEYS, "default", NameSpan.of(key(request)))))
+                                                rights.require(RequiredPermission.read(KEYS, "default", NameRange.of(key(request)))))
                                         .each(),
                                 (caller, call) -> {
                                     remember(call);
@@ -96,11 +96,11 @@ final class WatchedServices {
         return got;
     }
 
-    private static NameSpan name(GetRequest request) {
+    private static NameRange name(GetRequest request) {
         if (request.getKey().toStringUtf8().equals("must not be judged")) {
             throw new AssertionError("judged");
         }
-        return NameSpan.of(request.getKey());
+        return NameRange.of(request.getKey());
     }
 
     private <Q> StreamObserver<Q> requests(Function<Q, String> words) {

@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param namespace the namespace of the names; ignored for the kinds cluster and access
  * @param names the names, all of which must be allowed
  */
-public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace, NameSpan names) {
+public record RequiredPermission(List<AccessAction> anyOf, AccessKind kind, String namespace, NameRange names) {
     private static final List<AccessAction> READ = List.of(AccessAction.ACCESS_ACTION_READ);
     private static final List<AccessAction> WRITE = List.of(AccessAction.ACCESS_ACTION_WRITE);
     private static final List<AccessAction> MANAGE = List.of(AccessAction.ACCESS_ACTION_MANAGE);
@@ -25,32 +25,32 @@ public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace
      * Requires read permission on names. The permission to read a key applies to its {@linkplain ConsulKeys companion
      * keys}.
      */
-    public static Demand read(AccessKind kind, String namespace, NameSpan names) {
-        return new Demand(
+    public static RequiredPermission read(AccessKind kind, String namespace, NameRange names) {
+        return new RequiredPermission(
                 READ, kind, namespace, kind == AccessKind.ACCESS_KIND_KEYS ? ConsulKeys.governing(names) : names);
     }
 
     /** Requires write permission on names. */
-    public static Demand write(AccessKind kind, String namespace, NameSpan names) {
-        return new Demand(WRITE, kind, namespace, names);
+    public static RequiredPermission write(AccessKind kind, String namespace, NameRange names) {
+        return new RequiredPermission(WRITE, kind, namespace, names);
     }
 
     /** Requires manage permission on names, which controls how they are stored. */
-    public static Demand manage(AccessKind kind, String namespace, NameSpan names) {
-        return new Demand(MANAGE, kind, namespace, names);
+    public static RequiredPermission manage(AccessKind kind, String namespace, NameRange names) {
+        return new RequiredPermission(MANAGE, kind, namespace, names);
     }
 
     /**
      * Requires any one of read, write and manage on names. It protects information that every user of those names may
      * see.
      */
-    public static Demand any(AccessKind kind, String namespace, NameSpan names) {
-        return new Demand(ANY, kind, namespace, names);
+    public static RequiredPermission any(AccessKind kind, String namespace, NameRange names) {
+        return new RequiredPermission(ANY, kind, namespace, names);
     }
 
     /** Requires an action on the kind cluster or access. These kinds have no names. */
-    public static Demand of(AccessKind kind, AccessAction action) {
-        return new Demand(List.of(action), kind, "", NameSpan.ALL);
+    public static RequiredPermission of(AccessKind kind, AccessAction action) {
+        return new RequiredPermission(List.of(action), kind, "", NameRange.ALL);
     }
 
     /**
@@ -69,14 +69,14 @@ public record Demand(List<AccessAction> anyOf, AccessKind kind, String namespace
         return constant.substring(constant.indexOf('_', "ACCESS_".length()) + 1).toLowerCase(Locale.ROOT);
     }
 
-    private static String described(NameSpan names) {
-        if (names.equals(NameSpan.ALL)) {
+    private static String described(NameRange names) {
+        if (names.equals(NameRange.ALL)) {
             return "with any name";
         }
-        if (names.equals(NameSpan.of(names.from()))) {
+        if (names.equals(NameRange.of(names.from()))) {
             return printable(names.from());
         }
-        if (names.equals(NameSpan.prefix(names.from()))) {
+        if (names.equals(NameRange.prefix(names.from()))) {
             return printable(names.from()) + "…";
         }
         ByteString end = names.to();

@@ -11,11 +11,11 @@ import java.util.List;
  * @param note why the caller is anonymous although it presented a certificate, for the text of a denial; otherwise
  *     empty
  */
-public record Proof(List<String> roles, long expiresAtMs, String note) {
+public record AuthClaims(List<String> roles, long expiresAtMs, String note) {
     /** For a caller that presented nothing, or a stored token. */
-    public static final Proof NONE = new Proof(List.of(), 0, "");
+    public static final AuthClaims NONE = new AuthClaims(List.of(), 0, "");
 
-    public Proof {
+    public AuthClaims {
         roles = List.copyOf(roles);
     }
 }

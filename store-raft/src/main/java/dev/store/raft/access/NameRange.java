@@ -11,42 +11,42 @@ import org.jspecify.annotations.Nullable;
  *
  * @param to null for no upper bound
  */
-public record NameSpan(ByteString from, @Nullable ByteString to) {
+public record NameRange(ByteString from, @Nullable ByteString to) {
     /** All names. */
-    public static final NameSpan ALL = new NameSpan(ByteString.EMPTY, null);
+    public static final NameRange ALL = new NameRange(ByteString.EMPTY, null);
 
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     /** The range that holds exactly one name. */
-    public static NameSpan of(ByteString name) {
-        return new NameSpan(name, name.concat(ZERO));
+    public static NameRange of(ByteString name) {
+        return new NameRange(name, name.concat(ZERO));
     }
 
     /** The range that holds exactly one name. */
-    public static NameSpan of(String name) {
+    public static NameRange of(String name) {
         return of(ByteString.copyFromUtf8(name));
     }
 
     /** The range of all names with a prefix. */
-    public static NameSpan prefix(ByteString prefix) {
+    public static NameRange prefix(ByteString prefix) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             int last = prefix.byteAt(i) & 0xff;
             if (last != 0xff) {
-                return new NameSpan(
+                return new NameRange(
                         prefix, prefix.substring(0, i).concat(ByteString.copyFrom(new byte[] {(byte) (last + 1)})));
             }
         }
-        return new NameSpan(prefix, null);
+        return new NameRange(prefix, null);
     }
 
     /** The range that a request's selector describes; all names if the selector is not set. */
-    public static NameSpan of(KeySelector names) {
+    public static NameRange of(KeySelector names) {
         return switch (names.getKindCase()) {
             case KEY -> of(names.getKey());
             case PREFIX -> prefix(names.getPrefix());
             case SPAN ->
-                new NameSpan(
+                new NameRange(
                         names.getSpan().getStart(),
                         names.getSpan().getEnd().isEmpty()
                                 ? null
@@ -56,7 +56,7 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
     }
 
     /** Whether this range contains all names of another range. */
-    public boolean contains(NameSpan other) {
+    public boolean contains(NameRange other) {
         return ORDER.compare(from, other.from) <= 0 && reaches(other.to);
     }
 
@@ -66,7 +66,7 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
     }
 
     /** Whether the two ranges have a name in common. */
-    public boolean overlaps(NameSpan other) {
+    public boolean overlaps(NameRange other) {
         return (other.to == null || ORDER.compare(from, other.to) < 0)
                 && (to == null || ORDER.compare(other.from, to) < 0);
     }
@@ -76,12 +76,12 @@ public record NameSpan(ByteString from, @Nullable ByteString to) {
     }
 
     /** Whether the union of the other ranges contains this range. */
-    boolean isCoveredBy(List<NameSpan> others) {
-        List<NameSpan> ordered = others.stream()
-                .sorted(Comparator.comparing(NameSpan::from, ORDER))
+    boolean isCoveredBy(List<NameRange> others) {
+        List<NameRange> ordered = others.stream()
+                .sorted(Comparator.comparing(NameRange::from, ORDER))
                 .toList();
         ByteString covered = from;
-        for (NameSpan next : ordered) {
+        for (NameRange next : ordered) {
             if (ORDER.compare(next.from, covered) > 0) {
                 return false;
             }

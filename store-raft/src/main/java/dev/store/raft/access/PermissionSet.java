@@ -13,9 +13,9 @@ import java.util.Map;
  *
  * <p>Apply stores the texts of denials in the replicated state, so they must not change.
  */
-public final class Rights {
+public final class PermissionSet {
     /** All permissions. Internal jobs have them, and so does every caller while access control is not enforced. */
-    public static final Rights ALL = new Rights("", List.of(), true);
+    public static final PermissionSet ALL = new PermissionSet("", List.of(), true);
 
     private final String principal;
     private final List<HeldGrant> grants;
@@ -28,19 +28,19 @@ public final class Rights {
 
     private String note = "";
 
-    private Rights(String principal, List<HeldGrant> grants, boolean all) {
+    private PermissionSet(String principal, List<HeldGrant> grants, boolean all) {
         this.principal = principal;
         this.grants = grants;
         this.all = all;
     }
 
-    Rights(String principal, List<HeldGrant> grants) {
+    PermissionSet(String principal, List<HeldGrant> grants) {
         this(principal, List.copyOf(grants), false);
     }
 
     /** The same permissions, with a remark that is appended to the text of each denial. */
-    Rights withNote(String text) {
-        Rights noted = new Rights(principal, grants);
+    PermissionSet withNote(String text) {
+        PermissionSet noted = new PermissionSet(principal, grants);
         noted.note = "; " + text;
         return noted;
     }
@@ -51,8 +51,8 @@ public final class Rights {
     }
 
     /** Returns a copy for one thread and one request, which records whether any permission was checked. */
-    public Rights forOneRequest() {
-        Rights copy = new Rights(principal, grants, all);
+    public PermissionSet forOneRequest() {
+        PermissionSet copy = new PermissionSet(principal, grants, all);
         copy.note = note;
         copy.tracksChecks = true;
         return copy;
@@ -62,7 +62,7 @@ public final class Rights {
      * Declares that the request deliberately needs no permission, such as a login or a query for the caller's own
      * identity.
      */
-    public void demandNothing() {
+    public void requireNothing() {
         markChecked();
     }
 
@@ -84,44 +84,44 @@ public final class Rights {
     }
 
     /** Whether the required permission is granted. */
-    public boolean allows(Demand demand) {
+    public boolean allows(RequiredPermission require) {
         if (all) {
             return true;
         }
         // The usual case, without allocation: one grant covers all the names.
         for (HeldGrant grant : grants) {
-            if (grant.isAbout(demand.anyOf().get(0), demand.kind(), demand.namespace())
-                    && grant.names().contains(demand.names())) {
+            if (grant.appliesTo(require.anyOf().get(0), require.kind(), require.namespace())
+                    && grant.names().contains(require.names())) {
                 return true;
             }
         }
-        return !deciding(demand).isEmpty();
+        return !decidingGrants(require).isEmpty();
     }
 
     /** Fails with {@code PERMISSION_DENIED} unless the required permission is granted. */
-    public void demand(Demand demand) {
+    public void require(RequiredPermission require) {
         markChecked();
-        if (!allows(demand)) {
-            throw denied(demand.text());
+        if (!allows(require)) {
+            throw denied(require.text());
         }
     }
 
     /** The grants that together give the required permission; empty if it is not granted. */
-    public List<HeldGrant> deciding(Demand demand) {
-        for (AccessAction action : demand.anyOf()) {
+    public List<HeldGrant> decidingGrants(RequiredPermission require) {
+        for (AccessAction action : require.anyOf()) {
             List<HeldGrant> about = grants.stream()
-                    .filter(grant -> grant.isAbout(action, demand.kind(), demand.namespace()))
+                    .filter(grant -> grant.appliesTo(action, require.kind(), require.namespace()))
                     .toList();
             for (HeldGrant grant : about) {
-                if (grant.names().contains(demand.names())) {
+                if (grant.names().contains(require.names())) {
                     return List.of(grant);
                 }
             }
             if (about.size() > 1
-                    && demand.names()
+                    && require.names()
                             .isCoveredBy(about.stream().map(HeldGrant::names).toList())) {
                 return about.stream()
-                        .filter(grant -> grant.names().overlaps(demand.names()))
+                        .filter(grant -> grant.names().overlaps(require.names()))
                         .toList();
             }
         }
@@ -130,20 +130,20 @@ public final class Rights {
 
     /** Whether an action is allowed on at least one name of a kind in a namespace. */
     public boolean allowsSome(AccessAction action, AccessKind kind, String namespace) {
-        return all || grants.stream().anyMatch(grant -> grant.isAbout(action, kind, namespace));
+        return all || grants.stream().anyMatch(grant -> grant.appliesTo(action, kind, namespace));
     }
 
     /** Fails unless some action is allowed on some name of a kind in a namespace. */
-    public void demandSome(AccessKind kind, String namespace) {
+    public void requireSome(AccessKind kind, String namespace) {
         markChecked();
-        Demand any = Demand.any(kind, namespace, NameSpan.ALL);
+        RequiredPermission any = RequiredPermission.any(kind, namespace, NameRange.ALL);
         if (any.anyOf().stream().noneMatch(action -> allowsSome(action, kind, namespace))) {
-            throw denied("a permission on some " + Demand.word(kind.name()) + " in namespace \"" + namespace + "\"");
+            throw denied("a permission on some " + RequiredPermission.word(kind.name()) + " in namespace \"" + namespace + "\"");
         }
     }
 
     /** Fails unless the principal has at least one grant. */
-    public void demandAny() {
+    public void requireAny() {
         markChecked();
         if (!all && grants.isEmpty()) {
             throw denied("any right");
@@ -154,12 +154,12 @@ public final class Rights {
      * Fails unless the principal may read or write some keys, services or locks in a namespace. These can be attached
      * to leases.
      */
-    public void demandLeasesShown(String namespace) {
+    public void requireLeaseRead(String namespace) {
         markChecked();
         if (!allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_KEYS, namespace)
                 && !allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_SERVICES, namespace)
                 && !allowsSome(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_LOCKS, namespace)) {
-            demandLeases(namespace);
+            requireLeaseWrite(namespace);
         }
     }
 
@@ -167,7 +167,7 @@ public final class Rights {
      * Fails unless the principal may write some keys, services or locks in a namespace. These can be attached to
      * leases.
      */
-    public void demandLeases(String namespace) {
+    public void requireLeaseWrite(String namespace) {
         markChecked();
         AccessAction write = AccessAction.ACCESS_ACTION_WRITE;
         if (!allowsSome(write, AccessKind.ACCESS_KIND_KEYS, namespace)
