@@ -8,11 +8,11 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.ReplicaOptions.Location;
 import dev.store.raft.ReplicaOptions.Storage;
 import dev.store.raft.ReplicaOptions.Timings;
-import dev.store.raft.consensus.EntryUnderWay;
+import dev.store.raft.consensus.CrashLoopGuard;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.RatisReplica;
-import dev.store.raft.consensus.ReplicaParts;
-import dev.store.raft.consensus.ReplicaParts.WatchFeed;
+import dev.store.raft.consensus.ReplicaDependencies;
+import dev.store.raft.consensus.ReplicaDependencies.WatchFeed;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.EntryGuard;
 import dev.store.raft.keyspace.Keyspace;
@@ -56,9 +56,9 @@ final class RatisStarter implements ReplicaStarter {
 
     @Override
     public Replica start(ServerSettings settings, MemberClients members) {
-        EntryUnderWay underWay = new EntryUnderWay(
+        CrashLoopGuard underWay = new CrashLoopGuard(
                 settings.node().data().resolve("applying"), settings.raft().stepOver());
-        ReplicaParts parts = new ReplicaParts(
+        ReplicaDependencies parts = new ReplicaDependencies(
                 members,
                 (folder, applied, leases) -> {
                     // The data directory is locked by now, so no other node is unpacking the library there.

@@ -28,7 +28,7 @@ final class DivergenceCheck {
     private static final long TIMEOUT_MS = 2_000;
 
     private final ReplicaCore core;
-    private final AtomicBoolean underWay = new AtomicBoolean();
+    private final AtomicBoolean inFlight = new AtomicBoolean();
 
     DivergenceCheck(ReplicaCore core) {
         this.core = core;
@@ -41,9 +41,9 @@ final class DivergenceCheck {
      * Fetches and compares the voters' hashes; called every few seconds. A voter that does not respond in time is
      * ignored.
      */
-    void look() {
+    void check() {
         Collection<RaftPeer> voters = core.raft().division().getRaftConf().getCurrentPeers();
-        List<CompletableFuture<StateHashes>> answers = voters.stream()
+        List<CompletableFuture<StateHashes>> responses = voters.stream()
                 .filter(voter -> !voter.getId().equals(core.raft().self()))
                 .filter(voter -> voter.getClientAddress() != null)
                 .map(voter -> core.raft()
@@ -53,43 +53,43 @@ final class DivergenceCheck {
                         .completeOnTimeout(StateHashes.getDefaultInstance(), TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .exceptionally(failure -> StateHashes.getDefaultInstance()))
                 .toList();
-        if (answers.isEmpty()) {
+        if (responses.isEmpty()) {
             core.disk().heard(voters.size(), 0);
             return;
         }
-        if (!underWay.compareAndSet(false, true)) {
+        if (!inFlight.compareAndSet(false, true)) {
             return;
         }
-        var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        var unused = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
-                    underWay.set(false);
+                    inFlight.set(false);
                     if (!core.isClosed()) {
                         List<StateHashes> others =
-                                answers.stream().map(CompletableFuture::join).toList();
+                                responses.stream().map(CompletableFuture::join).toList();
                         long full = others.stream()
                                 .filter(StateHashes::getDiskShort)
                                 .count();
                         core.disk().heard(voters.size(), full);
-                        judge(others, voters.size());
+                        compare(others, voters.size());
                     }
                 });
     }
 
-    private void judge(List<StateHashes> others, int voters) {
+    private void compare(List<StateHashes> others, int voters) {
         Difference difference = difference(core.holder().with(Keyspace::recentHashes), others, voters);
         if (difference == null) {
             return;
         }
-        String figures = "at log index " + difference.index() + " this member has hash "
+        String details = "at log index " + difference.index() + " this member has hash "
                 + Long.toHexString(difference.ours()) + ", " + difference.voters() + " of " + voters + " voters have "
                 + Long.toHexString(difference.theirs());
         try {
-            DataFolder.markDiverged(core.options().dataDirectory(), figures);
+            DataFolder.markDiverged(core.options().dataDirectory(), details);
         } catch (IOException e) {
             LOG.error("cannot write the marker file {}", DataFolder.DIVERGED, e);
         }
         core.fatal(
-                "the state of member \"" + core.options().self().name() + "\" differs from the others': " + figures
+                "the state of member \"" + core.options().self().name() + "\" differs from the others': " + details
                         + ". Remove the member from the cluster, empty its data directory "
                         + core.options().dataDirectory() + ", and add it again",
                 null);

@@ -42,14 +42,14 @@ final class Housekeeping {
         Supervisor supervisor = new Supervisor(core);
         SnapshotSchedule snapshots = new SnapshotSchedule(
                 core.options().storage(), core.snapshots(), core.raft()::takeSnapshot, new Progress(core));
-        every(250, supervisor::look);
+        every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, snapshots::look);
         CommitIndexNote mark = new CommitIndexNote(
                 core.options().dataDirectory(),
                 () -> core.raft().division().getRaftLog().getLastCommittedIndex());
         every(500, mark::look);
-        every(3_000, divergence::look);
+        every(3_000, divergence::check);
         every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
         every(1_000, core.disk()::look);
         every(1_000, core.status()::measure);

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * so no code may use a keyspace without a reference.
  */
 final class KeyspaceHolder implements History, WatchSource {
-    private volatile @Nullable Shared current;
+    private volatile @Nullable RefCounted current;
 
     /**
      * Makes a keyspace the current one. When the last reader of the previous keyspace finishes, that keyspace is closed
      * and its cleanup runs.
      */
     synchronized void replace(Keyspace keyspace, Runnable afterClose) {
-        Shared previous = current;
-        current = new Shared(keyspace, afterClose);
+        RefCounted previous = current;
+        current = new RefCounted(keyspace, afterClose);
         if (previous != null) {
             previous.release();
         }
@@ -43,7 +43,7 @@ final class KeyspaceHolder implements History, WatchSource {
 
     /** Releases the current keyspace, which is closed when its last reader finishes. */
     synchronized void close() {
-        Shared previous = current;
+        RefCounted previous = current;
         current = null;
         if (previous != null) {
             previous.release();
@@ -52,7 +52,7 @@ final class KeyspaceHolder implements History, WatchSource {
 
     /** Runs a function on the current keyspace while holding a reference to it. */
     <T> T with(Function<Keyspace, T> use) {
-        Shared shared = acquire();
+        RefCounted shared = acquire();
         try {
             return use.apply(shared.keyspace);
         } finally {
@@ -68,7 +68,7 @@ final class KeyspaceHolder implements History, WatchSource {
     /** Opens a view, which holds a reference until it is closed. */
     @Override
     public KeyspaceView view() {
-        Shared shared = acquire();
+        RefCounted shared = acquire();
         try {
             return new SharedView(shared.keyspace.view(), shared);
         } catch (RuntimeException e) {
@@ -108,9 +108,9 @@ final class KeyspaceHolder implements History, WatchSource {
         return with(keyspace -> keyspace.history().revisionAt(wallTimeMs));
     }
 
-    private Shared acquire() {
+    private RefCounted acquire() {
         while (true) {
-            Shared shared = current;
+            RefCounted shared = current;
             if (shared == null) {
                 throw new StoreException(ErrorCode.NOT_READY, "this member is starting or stopping");
             }
@@ -121,12 +121,12 @@ final class KeyspaceHolder implements History, WatchSource {
     }
 
     /** A keyspace with its reference count. The holder itself has the first reference. */
-    private static final class Shared {
+    private static final class RefCounted {
         final Keyspace keyspace;
         private final Runnable afterClose;
         private int users = 1;
 
-        Shared(Keyspace keyspace, Runnable afterClose) {
+        RefCounted(Keyspace keyspace, Runnable afterClose) {
             this.keyspace = keyspace;
             this.afterClose = afterClose;
         }
@@ -153,10 +153,10 @@ final class KeyspaceHolder implements History, WatchSource {
 
     private static final class SharedView implements KeyspaceView {
         private final KeyspaceView view;
-        private final Shared shared;
+        private final RefCounted shared;
         private final AtomicBoolean open = new AtomicBoolean(true);
 
-        SharedView(KeyspaceView view, Shared shared) {
+        SharedView(KeyspaceView view, RefCounted shared) {
             this.view = view;
             this.shared = shared;
         }

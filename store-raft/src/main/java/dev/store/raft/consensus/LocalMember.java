@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /** This member's implementation of the RPCs between members. */
 final class LocalMember implements MemberCalls {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Proposer proposer;
     private final DiskSpace disk;
@@ -131,19 +131,19 @@ final class LocalMember implements MemberCalls {
             return CompletableFuture.failedFuture(e);
         }
         // A committed entry also confirms leadership, because any later leader had that entry when it was elected.
-        CompletableFuture<?> proof = renewal.toRenew().isEmpty()
+        CompletableFuture<?> confirmation = renewal.toRenew().isEmpty()
                 ? readIndex.prove()
                 : proposer.propose(LeaderLeaseKeeper.JOB
                         .in(namespace)
                         .command()
                         .setRenewLeases(RenewLeases.newBuilder().addAllLeaseIds(renewal.toRenew()))
                         .build());
-        CompletableFuture<?> proved = proof.whenComplete((done, failure) -> {
+        CompletableFuture<?> confirmed = confirmation.whenComplete((done, failure) -> {
             if (failure != null) {
                 leases.abandon(renewal);
             }
         });
-        return proved.thenApply(done -> {
+        return confirmed.thenApply(done -> {
             Map<Long, Long> ttls = new HashMap<>();
             Iterator<Long> granted = leases.complete(renewal).iterator();
             renewal.leaseIds().forEach(id -> ttls.put(id, granted.next()));
@@ -157,7 +157,7 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        CompletableFuture<Void> current = readIndex.prove().thenCompose(index -> applied.awaitIndex(index, PATIENCE));
+        CompletableFuture<Void> current = readIndex.prove().thenCompose(index -> applied.awaitIndex(index, TIMEOUT));
         return current.thenApply(done -> holder.with(keyspace -> {
             TimeToLiveReply.Builder reply = TimeToLiveReply.newBuilder().setRevision(keyspace.revision());
             Optional<LeaseState> lease = keyspace.lease(leaseId).filter(found -> sameNamespace(found, namespace));
@@ -181,26 +181,26 @@ final class LocalMember implements MemberCalls {
         }
         return switch (change.getChangeCase()) {
             case ADD_LEARNER ->
-                noted(
+                logged(
                         membership.change(change),
                         change.getAsker(),
                         "added " + change.getAddLearner().getName());
-            case PROMOTE -> noted(membership.change(change), change.getAsker(), "promoted " + change.getPromote());
-            case REMOVE -> noted(membership.change(change), change.getAsker(), "removed " + change.getRemove());
+            case PROMOTE -> logged(membership.change(change), change.getAsker(), "promoted " + change.getPromote());
+            case REMOVE -> logged(membership.change(change), change.getAsker(), "removed " + change.getRemove());
             case MOVE, CHANGE_NOT_SET -> membership.change(change);
         };
     }
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-        return leadership.leading() ? noted(membership.transfer(name), asker, "transferred leadership") : notLeader();
+        return leadership.leading() ? logged(membership.transfer(name), asker, "transferred leadership") : notLeader();
     }
 
     /**
      * Logs the caller of a membership change or leadership transfer, because these do not appear in the keyspace
      * history.
      */
-    private static <T> CompletableFuture<T> noted(CompletableFuture<T> change, Asker by, String what) {
+    private static <T> CompletableFuture<T> logged(CompletableFuture<T> change, Asker by, String what) {
         return change.thenApply(done -> {
             LOG.info(
                     "{}: for={} from={} interface={}",

@@ -40,7 +40,7 @@ final class PeriodicWork {
             LeaseKeeper leases,
             Proposer proposer,
             CaughtUpMembers caughtUpMembers,
-            Status status,
+            ReplicaStatus status,
             LeaderFailureDetector failureDetector) {}
 
     PeriodicWork(Parts parts) {
@@ -49,7 +49,7 @@ final class PeriodicWork {
 
     void start(ReplicaThreads threads) {
         repeat(threads.timer(), EVERY_MS, this::tick);
-        repeat(threads.watching(), EVERY_MS, this::watchLeader);
+        repeat(threads.leaderMonitor(), EVERY_MS, this::watchLeader);
     }
 
     /** Runs a task after a delay, and then again after the milliseconds that it returns, until the executor shuts down. */
@@ -69,7 +69,7 @@ final class PeriodicWork {
                 parts.caughtUpMembers().look();
             }
             parts.proposer().expire();
-            if (parts.status().look() && !parts.leases().isDueWithin(IDLE_PERIOD)) {
+            if (parts.status().updateReadiness() && !parts.leases().isDueWithin(IDLE_PERIOD)) {
                 return IDLE_PERIOD.toMillis();
             }
         } catch (RuntimeException | Error e) {

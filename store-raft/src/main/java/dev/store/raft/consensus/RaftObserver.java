@@ -47,7 +47,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
     }
 
     /** Whether a member's Raft port refuses connections, which means that its process has exited. */
-    boolean refuses(String member) {
+    boolean refusesConnections(String member) {
         RaftPeer peer = raft.division().getRaftConf().getPeer(RaftPeerId.valueOf(member));
         if (peer == null || peer.getAddress() == null) {
             return false;

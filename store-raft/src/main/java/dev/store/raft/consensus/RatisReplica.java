@@ -41,20 +41,20 @@ import org.jspecify.annotations.Nullable;
 public final class RatisReplica implements Replica {
     private final ReplicaCore core;
     private volatile BiConsumer<Command, Failure> observedDenials = (command, denial) -> {};
-    private final Duration patience;
+    private final Duration timeout;
     private final SharedKeepAlives keepAlives;
     private final MemberCalls served;
     private final ReadYourWrites readYourWrites;
     private volatile Function<Command, @Nullable CompletableFuture<Void>> check = command -> null;
 
-    private RatisReplica(ReplicaCore core, Duration patience) {
+    private RatisReplica(ReplicaCore core, Duration timeout) {
         this.core = core;
-        this.patience = patience;
+        this.timeout = timeout;
         this.keepAlives = new SharedKeepAlives(
-                (namespace, leaseIds) -> core.leader().call(patience, member -> member.keepAlive(namespace, leaseIds)),
+                (namespace, leaseIds) -> core.leader().call(timeout, member -> member.keepAlive(namespace, leaseIds)),
                 core.timer(),
                 LinearizableReads.OVERTAKEN_AFTER);
-        this.served = new ServedMembers(core.local(), core.commitNotifier()::wanted);
+        this.served = new RemoteCallHandler(core.local(), core.commitNotifier()::wanted);
         this.readYourWrites = new ReadYourWrites(core::leads, core.applied(), core.linearizableReads()::await);
     }
 
@@ -64,10 +64,10 @@ public final class RatisReplica implements Replica {
      *
      * @throws ReplicaException if the member cannot start, with a message for the operator
      */
-    public static RatisReplica open(ReplicaOptions options, ReplicaParts parts) {
+    public static RatisReplica open(ReplicaOptions options, ReplicaDependencies parts) {
         // Long enough for an election to finish, and short enough that a caller gets an error before its own deadline.
-        Duration patience = options.timings().electionMax().multipliedBy(3);
-        return new RatisReplica(ReplicaCore.start(options, parts), patience);
+        Duration timeout = options.timings().electionMax().multipliedBy(3);
+        return new RatisReplica(ReplicaCore.start(options, parts), timeout);
     }
 
     @Override
@@ -105,7 +105,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command) {
-        return propose(command, patience);
+        return propose(command, timeout);
     }
 
     @Override
@@ -126,12 +126,12 @@ public final class RatisReplica implements Replica {
     @Override
     public CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
         CompletableFuture<Void> checked = check.apply(command);
-        return checked == null ? passed(command, atMost) : checked.thenCompose(done -> passed(command, atMost));
+        return checked == null ? proposeAdmitted(command, atMost) : checked.thenCompose(done -> proposeAdmitted(command, atMost));
     }
 
-    private CompletableFuture<CommandResult> passed(Command command, Duration atMost) {
+    private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {
         return core.leader()
-                .call(shorter(patience, atMost), member -> member.propose(command))
+                .call(shorter(timeout, atMost), member -> member.propose(command))
                 .thenCompose(result -> {
                     if (result.hasObservedDenial()) {
                         observedDenials.accept(command, result.getObservedDenial());
@@ -186,7 +186,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        return core.leader().call(patience, member -> member.timeToLive(namespace, leaseId));
+        return core.leader().call(timeout, member -> member.timeToLive(namespace, leaseId));
     }
 
     @Override
@@ -206,23 +206,23 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change) {
-        return changeMembership(change, patience.multipliedBy(3));
+        return changeMembership(change, timeout.multipliedBy(3));
     }
 
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change, Duration atMost) {
-        Duration longest = shorter(patience.multipliedBy(3), atMost);
+        Duration longest = shorter(timeout.multipliedBy(3), atMost);
         return core.leader().call(longest, member -> member.changeMembership(change));
     }
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-        return transferLeadership(asker, name, patience);
+        return transferLeadership(asker, name, timeout);
     }
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
-        return core.leader().call(shorter(patience, atMost), member -> member.transferLeadership(asker, name));
+        return core.leader().call(shorter(timeout, atMost), member -> member.transferLeadership(asker, name));
     }
 
     @Override
@@ -242,8 +242,8 @@ public final class RatisReplica implements Replica {
         }
         // Ratis takes no snapshot at index 0, which is where a cluster stays until its first write.
         return core.leader()
-                .call(patience, member -> member.propose(ReplicaCore.noOp()))
-                .thenCompose(result -> core.applied().awaitIndex(1, patience))
+                .call(timeout, member -> member.propose(ReplicaCore.noOp()))
+                .thenCompose(result -> core.applied().awaitIndex(1, timeout))
                 .thenCompose(applied -> core.housekeeping().writeSnapshot(file));
     }
 
@@ -263,8 +263,8 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
-    public void handOver(Duration patience) {
-        core.handOver(patience);
+    public void handOver(Duration timeout) {
+        core.handOver(timeout);
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Readiness {
      * @param nanos {@link System#nanoTime()}
      * @return whether the member is ready
      */
-    boolean look(Seen seen, long nanos) {
+    boolean update(Sample seen, long nanos) {
         if (mark == Long.MAX_VALUE) {
             mark(seen, nanos);
         } else if (seen.applied >= mark) {
@@ -38,7 +38,7 @@ final class Readiness {
         return seen.leaderKnown && seen.appliedTerm >= seen.term && keepsUp;
     }
 
-    private void mark(Seen seen, long nanos) {
+    private void mark(Sample seen, long nanos) {
         mark = seen.committed;
         markedAt = nanos;
     }
@@ -52,5 +52,5 @@ final class Readiness {
      * @param applied the index of that entry
      * @param committed the commit index that it knows
      */
-    record Seen(boolean leaderKnown, long term, long appliedTerm, long applied, long committed) {}
+    record Sample(boolean leaderKnown, long term, long appliedTerm, long applied, long committed) {}
 }

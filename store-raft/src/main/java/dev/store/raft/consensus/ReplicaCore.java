@@ -51,17 +51,17 @@ import org.slf4j.LoggerFactory;
 final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCore.class);
     private static final Duration HANDOVER = Duration.ofSeconds(3);
-    private static final Duration RAFT_END = Duration.ofSeconds(15);
+    private static final Duration RAFT_CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
     private final ReplicaOptions options;
-    private final ReplicaParts parts;
-    private final DataFolder dataFolder;
+    private final ReplicaDependencies parts;
+    private final DataFolder dataDirectory;
     private final ReplicaThreads threads;
 
     private final Leadership leadership = new Leadership(this);
     private final KeyspaceHolder holder = new KeyspaceHolder();
     private final Appenders appenders = new Appenders();
-    private final ReplicaParts.WatchFeed watches;
+    private final ReplicaDependencies.WatchFeed watches;
     private final AppliedIndex applied;
     private final SnapshotStore snapshots;
     private final DiskSpace disk;
@@ -70,12 +70,12 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final ReadIndex readIndex;
     private final CommitNotifier commitNotifier;
     private final RestoredCluster restored;
-    private final LevelSurvey levels;
+    private final FeatureLevelNegotiator levels;
     private final Proposer proposer;
     private final Membership membership;
     private final CaughtUpMembers caughtUpMembers;
-    private final MembershipUpkeep care;
-    private final Status status;
+    private final MembershipUpkeep upkeep;
+    private final ReplicaStatus status;
     private final LocalMember local;
     private final Leader leader;
     private final LinearizableReads linearizableReads;
@@ -87,27 +87,27 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean handedOver = new AtomicBoolean();
 
-    static ReplicaCore start(ReplicaOptions options, ReplicaParts parts) {
-        DataFolder dataFolder = DataFolder.open(options, parts.clock());
+    static ReplicaCore start(ReplicaOptions options, ReplicaDependencies parts) {
+        DataFolder dataDirectory = DataFolder.open(options, parts.clock());
         ReplicaCore core = null;
         try {
             StartChecks.requireFreePort(options.location().raftListen());
-            core = new ReplicaCore(options, parts, dataFolder);
+            core = new ReplicaCore(options, parts, dataDirectory);
             core.start();
             return core;
         } catch (IOException | RuntimeException e) {
             if (core != null) {
                 core.close();
             }
-            closeQuietly(dataFolder);
+            closeQuietly(dataDirectory);
             throw StartChecks.explain(options, e);
         }
     }
 
-    private ReplicaCore(ReplicaOptions options, ReplicaParts parts, DataFolder dataFolder) throws IOException {
+    private ReplicaCore(ReplicaOptions options, ReplicaDependencies parts, DataFolder dataDirectory) throws IOException {
         this.options = options;
         this.parts = parts;
-        this.dataFolder = dataFolder;
+        this.dataDirectory = dataDirectory;
         String name = options.self().name();
         this.threads = new ReplicaThreads(name);
         ScheduledExecutorService timer = threads.timer();
@@ -120,25 +120,25 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         EmptyStart emptyStart = new EmptyStart(options, parts.members(), parts.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
         LiveFolders live = new LiveFolders(
-                options.dataDirectory(), folder -> parts.keyspaces().open(folder, watches.listener(), parts.leases()));
+                options.dataDirectory(), directory -> parts.keyspaces().open(directory, watches.listener(), parts.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
-        Path raftFolder = DataFolder.raftFolder(options.dataDirectory());
-        this.raft = new RaftPort(options, raftFolder, appenders, machine, parts.members());
+        Path raftDirectory = DataFolder.raftFolder(options.dataDirectory());
+        this.raft = new RaftPort(options, raftDirectory, appenders, machine, parts.members());
         Duration electionMax = options.timings().electionMax();
         Voters voters = new Voters(raft::division, raft.endpoints());
         this.readIndex = new ReadIndex(
-                raft.id(), this::lead, voters::standing, this::commitNothing, timer, replies, electionMax);
+                raft.id(), this::lead, voters::standing, this::commitNoOp, timer, replies, electionMax);
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
         this.restored = new RestoredCluster(
                 options, parts.clock(), () -> holder.with(Keyspace::incarnation).clusterId());
-        this.levels = new LevelSurvey(leadership, holder, raft);
+        this.levels = new FeatureLevelNegotiator(leadership, holder, raft);
         this.proposer = newProposer(name);
         this.membership = new Membership(
-                raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNothing);
+                raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);
         this.caughtUpMembers = new CaughtUpMembers(raft::division, appenders);
-        Status.Parts figures = new Status.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
-        this.status = new Status(options, parts.version(), figures);
-        this.care = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
+        ReplicaStatus.Parts statusParts = new ReplicaStatus.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
+        this.status = new ReplicaStatus(options, parts.version(), statusParts);
+        this.upkeep = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
         this.local = newLocalMember(voters);
         this.leader = new Leader(raft::division, leadership, local, raft.endpoints(), timer);
         this.linearizableReads = new LinearizableReads(
@@ -149,7 +149,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.housekeeping = new Housekeeping(this, threads.background());
         RaftObserver observer = new RaftObserver(raft, voters);
         this.failureDetector = new LeaderFailureDetector(
-                observer, observer::refuses, options.timings().electionMin());
+                observer, observer::refusesConnections, options.timings().electionMin());
         this.periodicWork = new PeriodicWork(new PeriodicWork.Parts(
                 leadership, this::stillLeads, parts.leases(), proposer, caughtUpMembers, status, failureDetector));
     }
@@ -167,7 +167,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 membership,
                 voters,
                 () -> FounderRules.mayStartEmpty(raft.division(), appenders),
-                () -> care.explain(status.response(watches.hub().size()))));
+                () -> upkeep.explain(status.response(watches.hub().size()))));
     }
 
     private Proposer newProposer(String name) {
@@ -191,9 +191,9 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     }
 
     private void start() throws IOException {
-        care.beforeStart();
+        upkeep.beforeStart();
         raft.start();
-        care.start();
+        upkeep.start();
         housekeeping.checkLogReachesState();
         proposer.start();
         periodicWork.start(threads);
@@ -202,11 +202,11 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     }
 
     /** Appends a no-op entry. */
-    private void appendNothing() {
-        var unused = commitNothing();
+    private void appendNoOp() {
+        var unused = commitNoOp();
     }
 
-    private CompletableFuture<?> commitNothing() {
+    private CompletableFuture<?> commitNoOp() {
         return proposer.propose(noOp());
     }
 
@@ -241,7 +241,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         leadership.gain(raft.division().getInfo().getCurrentTerm());
         commitNotifier.settled();
         if (!restored.hasBegun()) {
-            appendNothing();
+            appendNoOp();
         }
     }
 
@@ -334,7 +334,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return holder;
     }
 
-    Status status() {
+    ReplicaStatus status() {
         return status;
     }
 
@@ -346,7 +346,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return housekeeping;
     }
 
-    ReplicaParts.WatchFeed watches() {
+    ReplicaDependencies.WatchFeed watches() {
         return watches;
     }
 
@@ -383,22 +383,22 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         handOver(HANDOVER);
         proposer.close();
         watches.hub().close();
-        threads.endPeriodicWork();
-        care.close();
+        threads.stopPeriodicWork();
+        upkeep.close();
         boolean ended = closeRaft();
         leadership.lose();
         applied.close();
-        threads.endReplies();
+        threads.stopReplies();
         if (ended) {
             holder.close();
-            closeQuietly(dataFolder);
+            closeQuietly(dataDirectory);
         } else {
             // The apply thread may still be running, and RocksDB must not be closed under it. The process is exiting
             // anyway.
             LOG.warn(
                     "member {}: Ratis did not shut down within {}",
                     options.self().name(),
-                    RAFT_END);
+                    RAFT_CLOSE_TIMEOUT);
         }
     }
 
@@ -407,7 +407,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         Thread closer = new NamedThreads("close-" + options.self().name()).newThread(() -> closeQuietly(raft));
         closer.start();
         try {
-            closer.join(RAFT_END.toMillis());
+            closer.join(RAFT_CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -418,12 +418,12 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
      * Transfers leadership, so that the other members need not wait for an election timeout. It is tried only once,
      * because a second attempt after a failure would only repeat the wait.
      */
-    void handOver(Duration patience) {
+    void handOver(Duration timeout) {
         if (!leadership.leading() || !membership.hasOtherVoters() || !handedOver.compareAndSet(false, true)) {
             return;
         }
         String name = options.self().name();
-        long longestMs = Math.min(patience.toMillis(), HANDOVER.toMillis());
+        long longestMs = Math.min(timeout.toMillis(), HANDOVER.toMillis());
         try {
             String leader = membership.transfer("").get(longestMs, TimeUnit.MILLISECONDS);
             LOG.info("leadership transferred: member={} leader={}", name, leader);

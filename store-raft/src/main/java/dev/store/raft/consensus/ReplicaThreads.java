@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class ReplicaThreads {
     private final ScheduledExecutorService timer;
     private final ScheduledExecutorService background;
-    private final ScheduledExecutorService watching;
+    private final ScheduledExecutorService leaderMonitor;
     private final ExecutorService replies;
 
     /**
@@ -22,7 +22,7 @@ final class ReplicaThreads {
     ReplicaThreads(String member) {
         this.timer = scheduler("timer-" + member);
         this.background = scheduler("background-" + member);
-        this.watching = scheduler("leader-watch-" + member);
+        this.leaderMonitor = scheduler("leader-watch-" + member);
         this.replies = replies("replies-" + member);
     }
 
@@ -37,8 +37,8 @@ final class ReplicaThreads {
     }
 
     /** Runs the leader failure detector, which may block while it connects. */
-    ScheduledExecutorService watching() {
-        return watching;
+    ScheduledExecutorService leaderMonitor() {
+        return leaderMonitor;
     }
 
     /** Completes the futures of waiting callers. */
@@ -46,13 +46,13 @@ final class ReplicaThreads {
         return replies;
     }
 
-    void endPeriodicWork() {
+    void stopPeriodicWork() {
         timer.shutdownNow();
         background.shutdownNow();
-        watching.shutdownNow();
+        leaderMonitor.shutdownNow();
     }
 
-    void endReplies() {
+    void stopReplies() {
         replies.shutdown();
     }
 

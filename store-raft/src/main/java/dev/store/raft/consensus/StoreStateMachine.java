@@ -114,15 +114,15 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     @Override
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(raftServer, raftGroupId, storage);
-        Path logFolder = storage.getStorageDir().getCurrentDir().toPath();
-        retention = RaftSettings.retention(raftServer.getProperties(), logFolder, logNeeds);
+        Path logDirectory = storage.getStorageDir().getCurrentDir().toPath();
+        retention = RaftSettings.retention(raftServer.getProperties(), logDirectory, logNeeds);
         logSyncs = new LogSyncs(
-                logFolder, () -> raftServer.getDivision(raftGroupId).getRaftLog());
+                logDirectory, () -> raftServer.getDivision(raftGroupId).getRaftLog());
         unapplied = new UnappliedEntries(() -> raftServer.getDivision(raftGroupId));
         getLifeCycle().transition(LifeCycle.State.STARTING);
         use(live.open(snapshots.latest()));
         ensureSnapshot();
-        goOnFromSnapshot();
+        retainFromSnapshot();
         // The changes in the stored state were delivered before the restart, to listeners that no longer exist.
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
         getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -183,7 +183,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             throw new IOException("no complete snapshot exists after the installation");
         }
         use(live.openFrom(snapshot));
-        goOnFromSnapshot();
+        retainFromSnapshot();
         LOG.info("snapshot at index {} installed, revision {}", applied.getIndex(), holder.currentRevision());
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
     }
@@ -267,7 +267,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
                 batch = LogBatch.parseFrom(data);
             }
             List<CommandResult> results = keyspace().apply(new LogPosition(entry.getTerm(), entry.getIndex()), batch);
-            passed(entry.getTerm(), entry.getIndex());
+            advanceApplied(entry.getTerm(), entry.getIndex());
             bytesApplied.addAndGet(data == null ? batch.getSerializedSize() : data.length);
             if (pending != null) {
                 pending.applied(results);
@@ -281,7 +281,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     public void notifyTermIndexUpdated(long term, long index) {
         guarded("cannot store the applied index", () -> {
             keyspace().advance(new LogPosition(term, index));
-            passed(term, index);
+            advanceApplied(term, index);
             return true;
         });
     }
@@ -290,7 +290,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
      * Advances the applied index. After a restart, Ratis replays entries that the state already holds, so the index is
      * never lowered.
      */
-    private void passed(long term, long index) {
+    private void advanceApplied(long term, long index) {
         entriesApplied.incrementAndGet();
         if (index > applied.getIndex()) {
             applied = TermIndex.valueOf(term, index);
@@ -351,9 +351,9 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
                 return RaftLog.INVALID_LOG_INDEX;
             }
             long start = System.nanoTime();
-            Path folder = snapshots.newCheckpointFolder(position);
-            keyspace().checkpoint(folder);
-            if (!snapshots.publish(folder, position, keyspace().revision())) {
+            Path directory = snapshots.newCheckpointFolder(position);
+            keyspace().checkpoint(directory);
+            if (!snapshots.publish(directory, position, keyspace().revision())) {
                 LOG.info(
                         "snapshot at index {} discarded: a snapshot from another member is being installed",
                         position.getIndex());
@@ -367,7 +367,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         });
     }
 
-    private void goOnFromSnapshot() {
+    private void retainFromSnapshot() {
         SnapshotStore.Snapshot newest = snapshots.latest();
         LogRetention rules = retention;
         if (newest != null && rules != null) {

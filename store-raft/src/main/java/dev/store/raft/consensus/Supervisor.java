@@ -35,20 +35,20 @@ final class Supervisor {
     private long closedAt;
 
     private boolean wasMember;
-    private boolean told;
+    private boolean reported;
 
     Supervisor(ReplicaCore core) {
         this.core = core;
     }
 
     /** Runs the checks once. One thread calls this several times a second. */
-    void look() {
-        if (told || core.isClosed()) {
+    void check() {
+        if (reported || core.isClosed()) {
             return;
         }
         String problem = problem();
         if (problem != null) {
-            told = true;
+            reported = true;
             core.fatal(problem, null);
         }
     }
@@ -101,10 +101,10 @@ final class Supervisor {
      * moment after carrying it out.
      */
     private @Nullable String closed(boolean removed) {
-        FounderGate gate = core.raft().recipientCheck().founderGate();
-        if (gate.isClosed() && core.machine().isDismissed()) {
+        FounderGate guard = core.raft().recipientCheck().founderGate();
+        if (guard.isClosed() && core.machine().isDismissed()) {
             // The leader knows this node's predecessor under another id. EmptyStart restarts the node as a replacement.
-            gate.noteClusterExists();
+            guard.noteClusterExists();
             return null;
         }
         if (removed || core.machine().isDismissed()) {

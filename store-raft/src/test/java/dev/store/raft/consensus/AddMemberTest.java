@@ -33,17 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class AddMemberTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Regression: Ratis stopped replicating to every former learner when another new member was unreachable. */
     @Test
     void memberThatOnceWasALearnerIsStillSentTheLogWhenAnotherCannotBeAdded() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String again = cluster.follower();
             String asked = cluster.leader();
             cluster.put(asked, "k", "v");
             cluster.stop(again);
-            Folders.delete(folder.resolve(again));
+            Folders.delete(directory.resolve(again));
             change(
                     cluster,
                     asked,
@@ -71,7 +71,7 @@ class AddMemberTest {
                     .findFirst()
                     .orElseThrow();
             cluster.stop(third);
-            cluster.putSurely(asked, "k", "w");
+            cluster.putWithRetries(asked, "k", "w");
             assertThat(cluster.read(again, "k")).isEqualTo("w");
         }
     }
@@ -82,7 +82,7 @@ class AddMemberTest {
      */
     @Test
     void clusterThatGrowsFromOneMemberTakesWritesWhileTheThirdIsAdded() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.leader();
             cluster.start(cluster.address("n2"), List.of());
             change(cluster, "n1", add(cluster.address("n2")));
@@ -107,7 +107,7 @@ class AddMemberTest {
 
     @Test
     void leaderOfAnOlderVersionMayAddAMemberByItsName() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.put("n1", "k", "v");
             cluster.start(cluster.address("n2"), List.of());
             RaftPort older = cluster.replica("n1").core().raft();
@@ -136,7 +136,7 @@ class AddMemberTest {
 
     @Test
     void learnerThatJustDiedCannotVote() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.put("n1", "k", "v");
             cluster.start(cluster.address("n2"), List.of());
             change(cluster, "n1", add(cluster.address("n2")));
@@ -155,7 +155,7 @@ class AddMemberTest {
 
     @Test
     void learnerThatLagsBehindCannotVoteUntilItHasCaughtUp() {
-        try (Cluster cluster = Cluster.start(folder, 1, Cluster::entryForEachCommand)) {
+        try (Cluster cluster = Cluster.start(directory, 1, Cluster::entryForEachCommand)) {
             cluster.put("n1", "k", "v");
             cluster.start(cluster.address("n2"), List.of());
             change(cluster, "n1", add(cluster.address("n2")));
@@ -187,7 +187,7 @@ class AddMemberTest {
     @Test
     void joinerThatTheLeaderGaveUpWaitingForStaysAndCanBeAdded() {
         // One voter remains, which cannot lose its leadership however busy the machine is.
-        try (Cluster cluster = Cluster.start(folder, 2)) {
+        try (Cluster cluster = Cluster.start(directory, 2)) {
             String asked = cluster.leader();
             String gone = cluster.follower();
             // Each entry fills most of a message. The joining node gets the entries before the second one, but not the
@@ -219,8 +219,8 @@ class AddMemberTest {
 
     /** Ratis gives a new member three election timeouts for its first response. */
     @Test
-    void joinerThatLivesButIsSlowToAnswerIsWaitedForAgain() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+    void aJoinerThatIsAliveButSlowIsRetried() {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.put("n1", "k", "v");
             cluster.start(cluster.address("n2"), List.of());
             cluster.partition().mute("n2");

@@ -41,7 +41,7 @@ import org.apache.ratis.util.ExitUtils;
 
 /** A test cluster of replicas in this process, with real sockets and files, and with network partitions. */
 public final class Cluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(1_000
             + 1_000 * Integer.getInteger("test.fork", 1)
@@ -53,7 +53,7 @@ public final class Cluster implements AutoCloseable {
 
     UUID groupId = UUID.randomUUID();
     boolean stored;
-    final Path folder;
+    final Path directory;
     final Map<String, PeerAddress> addresses = new ConcurrentHashMap<>();
     final Map<String, Node> nodes = new ConcurrentHashMap<>();
     UnaryOperator<ReplicaOptions> tuning = options -> options;
@@ -62,20 +62,20 @@ public final class Cluster implements AutoCloseable {
 
     private final Partition partition = new Partition();
 
-    Cluster(Path folder) {
-        this.folder = folder;
+    Cluster(Path directory) {
+        this.directory = directory;
     }
 
     /** One running member, with its dependencies. */
-    record Node(RatisReplica replica, TestParts parts) {}
+    record Node(RatisReplica replica, TestDependencies parts) {}
 
     /** Starts members that form a new cluster. */
-    static Cluster start(Path folder, int size) {
-        return start(folder, size, options -> options);
+    static Cluster start(Path directory, int size) {
+        return start(directory, size, options -> options);
     }
 
-    static Cluster start(Path folder, int size, UnaryOperator<ReplicaOptions> tuning) {
-        Cluster cluster = new Cluster(folder);
+    static Cluster start(Path directory, int size, UnaryOperator<ReplicaOptions> tuning) {
+        Cluster cluster = new Cluster(directory);
         cluster.tuning = tuning;
         return cluster.start(size);
     }
@@ -144,11 +144,11 @@ public final class Cluster implements AutoCloseable {
                 self,
                 groupId,
                 initial,
-                new ReplicaOptions.Location(folder.resolve(self.name()), self.raftEndpoint()),
+                new ReplicaOptions.Location(directory.resolve(self.name()), self.raftEndpoint()),
                 new ReplicaOptions.Timings(Duration.ofMillis(500), Duration.ofMillis(1_000), Duration.ofSeconds(5)),
                 ReplicaOptions.Storage.DEFAULT,
                 ReplicaOptions.Batching.DEFAULT));
-        TestParts parts = new TestParts(new Links(self.name()), stored);
+        TestDependencies parts = new TestDependencies(new Links(self.name()), stored);
         Node node = new Node(RatisReplica.open(options, parts.parts()), parts);
         nodes.put(self.name(), node);
         return node;
@@ -217,19 +217,19 @@ public final class Cluster implements AutoCloseable {
 
     /** Transfers leadership to a voter, or to any other if the name is empty. Retries on a busy machine. */
     String transferLeadership(String member, String name) {
-        return surely("a leadership transfer", () -> get(replica(member).transferLeadership(name)));
+        return retrying("a leadership transfer", () -> get(replica(member).transferLeadership(name)));
     }
 
     /** Retries a put until its outcome is known. */
-    void putSurely(String member, String key, String value) {
-        surely("a put", () -> put(member, key, value));
+    void putWithRetries(String member, String key, String value) {
+        retrying("a put", () -> put(member, key, value));
     }
 
-    private static <T> T surely(String what, Supplier<T> call) {
-        List<T> answer = new ArrayList<>(1);
+    private static <T> T retrying(String what, Supplier<T> call) {
+        List<T> response = new ArrayList<>(1);
         await(what, () -> {
             try {
-                answer.add(call.get());
+                response.add(call.get());
                 return true;
             } catch (StoreException e) {
                 if (!e.code().retryable()) {
@@ -238,12 +238,12 @@ public final class Cluster implements AutoCloseable {
                 return false;
             }
         });
-        return answer.get(0);
+        return response.get(0);
     }
 
     /** Puts until a member has taken a snapshot past an index and purged the log before it. */
     void putUntilPurged(String member, long index) {
-        long deadline = System.nanoTime() + 2 * PATIENCE.toNanos();
+        long deadline = System.nanoTime() + 2 * TIMEOUT.toNanos();
         String value = "x".repeat(2_000);
         for (int i = 0; log(member).getFirstIndex() <= index; i++) {
             if (System.nanoTime() > deadline) {
@@ -281,19 +281,19 @@ public final class Cluster implements AutoCloseable {
 
     public static <T> T get(CompletableFuture<T> future) {
         try {
-            return future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw GrpcErrors.fromGrpc(e);
         } catch (TimeoutException | InterruptedException e) {
-            throw new AssertionError("no response within " + PATIENCE, e);
+            throw new AssertionError("no response within " + TIMEOUT, e);
         }
     }
 
     public static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited " + PATIENCE + " for " + what);
+                throw new AssertionError("waited " + TIMEOUT + " for " + what);
             }
             LockSupport.parkNanos(5_000_000);
         }
@@ -326,7 +326,7 @@ public final class Cluster implements AutoCloseable {
             String to = clientEndpoint.substring("client-of-".length(), clientEndpoint.indexOf(':'));
             Node node = nodes.get(to);
             if (node == null || !address(to).clientEndpoint().equals(clientEndpoint) || partition.cut(from, to)) {
-                return Unreachable.member(
+                return UnreachableMember.member(
                         new StoreException(ErrorCode.UNREACHABLE, "member \"" + to + "\" cannot be reached"));
             }
             return calls.apply(to, node.replica().localCalls());

@@ -16,18 +16,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class EmptyStartTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void lateFounderKeepsItsIdButBecomesAReplacementOnceItHasLostItsDisk() throws IOException {
-        try (Cluster cluster = new Cluster(folder)) {
+        try (Cluster cluster = new Cluster(directory)) {
             List<PeerAddress> founders =
                     Stream.of("n1", "n2", "n3").map(cluster::address).toList();
             cluster.start(founders.get(0), founders);
             cluster.start(founders.get(1), founders);
             String leader = cluster.transferLeadership(cluster.leader(), "");
             long term = cluster.replica(leader).term();
-            cluster.putSurely(leader, "k", "v");
+            cluster.putWithRetries(leader, "k", "v");
             cluster.start(founders.get(2), founders);
             awaitReady(cluster, "n3");
             // On a busy machine another election may have followed the write.
@@ -36,13 +36,13 @@ class EmptyStartTest {
             }
 
             cluster.stop("n3");
-            Folders.delete(folder.resolve("n3"));
+            Folders.delete(directory.resolve("n3"));
             cluster.start(founders.get(2), founders);
 
             assertThat(id(cluster, "n3")).startsWith("n3~");
             awaitReady(cluster, "n3");
             cluster.stop("n1");
-            cluster.putSurely("n2", "k", "w");
+            cluster.putWithRetries("n2", "k", "w");
             assertThat(cluster.read("n3", "k")).isEqualTo("w");
             assertThat(cluster.node("n3").parts().fatal).isEmpty();
         }
@@ -50,8 +50,8 @@ class EmptyStartTest {
 
     @Test
     void nodeThatStartsWhileTheOthersAreDownAcceptsNothingUnderItsOldId() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
-            cluster.putSurely("n1", "k", "v");
+        try (Cluster cluster = Cluster.start(directory, 3)) {
+            cluster.putWithRetries("n1", "k", "v");
             List.of("n1", "n2", "n3")
                     .forEach(name -> assertThat(cluster.read(name, "k")).isEqualTo("v"));
             loseDiskWhileAllAreDown(cluster, "w");
@@ -62,12 +62,12 @@ class EmptyStartTest {
 
     private void loseDiskWhileAllAreDown(Cluster cluster, String value) throws IOException {
         List.of("n1", "n2", "n3").forEach(cluster::stop);
-        Folders.delete(folder.resolve("n3"));
+        Folders.delete(directory.resolve("n3"));
         cluster.start(cluster.address("n3"), cluster.all());
 
         cluster.restart("n1");
         cluster.restart("n2");
-        cluster.putSurely("n1", "k", value);
+        cluster.putWithRetries("n1", "k", value);
         List<String> told = cluster.node("n3").parts().fatal;
         Cluster.await("the request to restart", () -> !told.isEmpty());
 
@@ -82,12 +82,12 @@ class EmptyStartTest {
 
     @Test
     void twoNodesThatLostTheirDisksDoNotFoundANewClusterBesideTheSurvivor() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
-            cluster.putSurely("n1", "k", "v");
+        try (Cluster cluster = Cluster.start(directory, 3)) {
+            cluster.putWithRetries("n1", "k", "v");
             List.of("n1", "n2", "n3").forEach(cluster::stop);
             cluster.restart("n1");
             for (String lost : List.of("n2", "n3")) {
-                Folders.delete(folder.resolve(lost));
+                Folders.delete(directory.resolve(lost));
                 cluster.start(cluster.address(lost), cluster.all());
                 assertThat(id(cluster, lost)).startsWith(lost + "~");
             }
@@ -97,10 +97,10 @@ class EmptyStartTest {
     /** A replacement needs a leader, which one of two voters cannot become alone. */
     @Test
     void oneOfTwoVotersIsRefilledUnderItsOldId() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 2)) {
-            cluster.putSurely("n1", "k", "v");
+        try (Cluster cluster = Cluster.start(directory, 2)) {
+            cluster.putWithRetries("n1", "k", "v");
             List.of("n1", "n2").forEach(cluster::stop);
-            Folders.delete(folder.resolve("n2"));
+            Folders.delete(directory.resolve("n2"));
             cluster.restart("n1");
             cluster.start(cluster.address("n2"), cluster.all());
 

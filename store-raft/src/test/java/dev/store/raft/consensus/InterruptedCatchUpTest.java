@@ -37,9 +37,9 @@ class InterruptedCatchUpTest {
     private RaftPort learner;
 
     @BeforeEach
-    void start(@TempDir Path folder) {
-        cluster = Cluster.start(folder, 1);
-        cluster.putSurely("n1", "k", "v");
+    void start(@TempDir Path directory) {
+        cluster = Cluster.start(directory, 1);
+        cluster.putWithRetries("n1", "k", "v");
         leader = cluster.replica("n1").core().raft();
         learner =
                 cluster.start(cluster.address("n2"), List.of()).replica().core().raft();
@@ -82,7 +82,7 @@ class InterruptedCatchUpTest {
         LogEntryProto firstConfiguration = leader.division().getRaftLog().get(0);
         assertThat(firstConfiguration.hasConfigurationEntry()).isTrue();
         Cluster.get(addLearner());
-        cluster.putSurely("n1", "k", "w");
+        cluster.putWithRetries("n1", "k", "w");
         Cluster.await(
                 "the write on the learner", () -> cluster.readLocal("n2", "k").equals("w"));
         RaftConfiguration current = learner.division().getRaftConf();

@@ -46,8 +46,8 @@ class LostConnectionsTest {
     private String follower;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws IOException {
-        cluster = new Cluster(folder);
+    void start(@TempDir Path directory) throws IOException {
+        cluster = new Cluster(directory);
         Map<String, Integer> ports = new HashMap<>();
         for (String name : new String[] {"n1", "n2", "n3"}) {
             int port = Cluster.freePort();
@@ -64,7 +64,7 @@ class LostConnectionsTest {
                         options.dataDirectory(),
                         "127.0.0.1:" + ports.get(options.self().name())),
                 // No election may interfere, however busy the machine is.
-                new ReplicaOptions.Timings(Duration.ofSeconds(3), Duration.ofSeconds(5), Cluster.PATIENCE),
+                new ReplicaOptions.Timings(Duration.ofSeconds(3), Duration.ofSeconds(5), Cluster.TIMEOUT),
                 options.storage(),
                 options.batching());
         cluster.start(3);
@@ -74,7 +74,7 @@ class LostConnectionsTest {
     void catchUp() {
         cluster.partition().heal();
         String round = "round " + ++rounds;
-        cluster.putSurely(cluster.leader(), "first", round);
+        cluster.putWithRetries(cluster.leader(), "first", round);
         leader = cluster.leader();
         follower = cluster.follower();
         for (String member : cluster.nodes.keySet()) {
@@ -92,10 +92,10 @@ class LostConnectionsTest {
     }
 
     @Test
-    void aFollowerWhoseConnectionsFellSilentIsReachedOnNewOnes() {
+    void aFollowerWhoseConnectionsHangIsReachedOnNewOnes() {
         proxy(follower).silence();
 
-        cluster.putSurely(leader, "after silence", "v");
+        cluster.putWithRetries(leader, "after silence", "v");
 
         Cluster.await("the write on the follower", () -> cluster.readLocal(follower, "after silence")
                 .equals("v"));

@@ -44,7 +44,7 @@ import java.util.concurrent.CompletableFuture;
 final class MapKeyspace implements Keyspace {
     private static final int HASHES = 64;
 
-    private final Path folder;
+    private final Path directory;
     private final AppliedListener listener;
     private final TreeMap<ByteString, KeyRecord> records =
             new TreeMap<>(Comparator.comparing(k -> k, ByteString.unsignedLexicographicalComparator()));
@@ -58,16 +58,16 @@ final class MapKeyspace implements Keyspace {
     private int skipped;
     private boolean broken;
 
-    private MapKeyspace(Path folder, AppliedListener listener) {
-        this.folder = folder;
+    private MapKeyspace(Path directory, AppliedListener listener) {
+        this.directory = directory;
         this.listener = listener;
     }
 
-    static MapKeyspace open(Path folder, AppliedListener listener) {
-        MapKeyspace keyspace = new MapKeyspace(folder, listener);
+    static MapKeyspace open(Path directory, AppliedListener listener) {
+        MapKeyspace keyspace = new MapKeyspace(directory, listener);
         try {
-            Files.createDirectories(folder);
-            Path file = folder.resolve("state");
+            Files.createDirectories(directory);
+            Path file = directory.resolve("state");
             if (Files.exists(file)) {
                 keyspace.load(file);
             }
@@ -237,7 +237,7 @@ final class MapKeyspace implements Keyspace {
     @Override
     public synchronized void flush() {
         try {
-            save(folder.resolve("state"));
+            save(directory.resolve("state"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

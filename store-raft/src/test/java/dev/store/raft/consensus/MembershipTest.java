@@ -26,17 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class MembershipTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void emptiedMemberComesBackByRemoveAndAdd() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3, Cluster::tiny)) {
+        try (Cluster cluster = Cluster.start(directory, 3, Cluster::tiny)) {
             String lost = cluster.follower();
             String asked = cluster.leader();
             cluster.put(asked, "k", "v");
             cluster.putUntilPurged(asked, 5);
             cluster.stop(lost);
-            Folders.delete(folder.resolve(lost));
+            Folders.delete(directory.resolve(lost));
 
             change(cluster, asked, MembershipChange.newBuilder().setRemove(lost).build());
             cluster.start(cluster.address(lost), List.of());
@@ -65,8 +65,8 @@ class MembershipTest {
 
     /** Covers a member that joined later and a founding member. */
     @Test
-    void memberThatIsStartedToJoinWithAnEmptyFolderIsPutInItsOldPlace() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 2)) {
+    void aMemberStartedToJoinWithAnEmptyDirectoryReplacesItsPredecessor() throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 2)) {
             String asked = cluster.leader();
             String other = asked.equals("n1") ? "n2" : "n1";
             cluster.start(cluster.address("n3"), List.of());
@@ -81,14 +81,14 @@ class MembershipTest {
             losesItsDisk(cluster, other, asked);
 
             cluster.stop("n3");
-            cluster.putSurely(asked, "k", "w");
+            cluster.putWithRetries(asked, "k", "w");
             assertThat(cluster.read(other, "k")).isEqualTo("w");
         }
     }
 
     private void losesItsDisk(Cluster cluster, String lost, String leader) throws IOException {
         cluster.stop(lost);
-        Folders.delete(folder.resolve(lost));
+        Folders.delete(directory.resolve(lost));
         cluster.start(cluster.address(lost), List.of());
 
         String id = cluster.replica(lost).core().raft().self().toString();
@@ -101,14 +101,14 @@ class MembershipTest {
 
     /** Votes and acknowledgements belong to a data directory, not to a name. */
     @Test
-    void oldFolderOfAReplacedMemberIsNotTakenForItsSuccessor() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void theOldDirectoryOfAReplacedMemberIsNotMistakenForItsSuccessor() throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String replaced = cluster.follower();
             String asked = cluster.leader();
             cluster.put(asked, "before", "v");
             cluster.stop(replaced);
-            Path old = folder.resolve("old");
-            Files.move(folder.resolve(replaced), old);
+            Path old = directory.resolve("old");
+            Files.move(directory.resolve(replaced), old);
             change(
                     cluster,
                     asked,
@@ -124,12 +124,12 @@ class MembershipTest {
                     .findFirst()
                     .orElseThrow();
             cluster.stop(away);
-            cluster.putSurely(asked, "k", "acknowledged by the successor");
+            cluster.putWithRetries(asked, "k", "acknowledged by the successor");
             cluster.stop(replaced);
             cluster.stop(asked);
 
-            Files.move(folder.resolve(replaced), folder.resolve("successor"));
-            Files.move(old, folder.resolve(replaced));
+            Files.move(directory.resolve(replaced), directory.resolve("successor"));
+            Files.move(old, directory.resolve(replaced));
             cluster.restart(replaced);
             cluster.restart(away);
             long start = System.nanoTime();
@@ -148,7 +148,7 @@ class MembershipTest {
 
     @Test
     void memberThatIsRemovedStopsAndSaysWhy() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String gone = cluster.follower();
             String asked = cluster.leader();
             cluster.put(asked, "k", "v");
@@ -164,8 +164,8 @@ class MembershipTest {
     }
 
     @Test
-    void leaderThatIsRemovedHandsOverFirst() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aLeaderThatIsRemovedTransfersLeadershipFirst() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String gone = cluster.leader();
             String asked = cluster.follower();
 
@@ -178,7 +178,7 @@ class MembershipTest {
 
     @Test
     void unsafeAndUnknownChangesAreRefused() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             cluster.put(leader, "k", "v");
 
@@ -209,7 +209,7 @@ class MembershipTest {
     /** The leader's state for a follower is some heartbeats old, so it must probe the follower. */
     @Test
     void voterThatIsNeededCannotBeRemovedRightAfterAnotherDied() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             List<String> others = List.of("n1", "n2", "n3").stream()
                     .filter(name -> !name.equals(leader))
@@ -239,7 +239,7 @@ class MembershipTest {
 
     @Test
     void leadershipGoesToTheVoterThatIsNamed() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String follower = cluster.follower();
 
             assertThat(cluster.transferLeadership(follower, follower)).isEqualTo(follower);

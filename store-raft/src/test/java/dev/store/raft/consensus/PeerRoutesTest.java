@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class PeerRoutesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** The method that this calls is private in Ratis, and another version may lack it. */
     @Test
-    void eachMemberCanBeDialedAgainWhetherItAnswersOrNot() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void eachMemberCanBeRedialedWhetherItRespondsOrNot() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.stop("n2");
             RaftPort raft = cluster.replica("n1").core().raft();
 

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class PromotionTest {
     @Test
-    void aLearnerWhoseElectionTimerFiresDuringItsPromotionDoesNotDeadlock(@TempDir Path folder) throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
-            cluster.putSurely("n1", "k", "v");
+    void aLearnerWhoseElectionTimerFiresDuringItsPromotionDoesNotDeadlock(@TempDir Path directory) throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
+            cluster.putWithRetries("n1", "k", "v");
             RaftPort leader = cluster.replica("n1").core().raft();
             RaftPort learner = cluster.start(cluster.address("n2"), List.of())
                     .replica()
@@ -45,7 +45,7 @@ class PromotionTest {
                                     .setRaftEndpoint(address.raftEndpoint())
                                     .setClientEndpoint(address.clientEndpoint()))
                             .build()));
-            cluster.putSurely("n1", "k", "w");
+            cluster.putWithRetries("n1", "k", "w");
             Cluster.await("the write on the learner", () -> cluster.readLocal("n2", "k")
                     .equals("w"));
             cluster.stop("n1");

@@ -28,7 +28,7 @@ class RaftServicesTest {
     private static final byte[] GARBAGE = {-1, -1, -1, -1};
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
@@ -58,7 +58,7 @@ class RaftServicesTest {
 
     @Test
     void clientsAndAdministratorsOfRatisAreRefusedBeforeAMessageIsRead() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             ManagedChannel channel = ManagedChannelBuilder.forTarget(
                             cluster.addresses.values().iterator().next().raftEndpoint())
                     .usePlaintext()

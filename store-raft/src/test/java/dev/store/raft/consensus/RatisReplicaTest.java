@@ -29,11 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class RatisReplicaTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void everyMemberServesWritesAndReads() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.leader();
 
             for (String member : List.of("n1", "n2", "n3")) {
@@ -48,8 +48,8 @@ class RatisReplicaTest {
     }
 
     @Test
-    void whoWritesAtAFollowerFindsHisWriteThereAtOnce() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aClientReadsItsOwnWriteOnAFollowerAtOnce() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String follower = cluster.follower();
             for (int i = 0; i < 50; i++) {
                 cluster.put(follower, "k", "v" + i);
@@ -60,7 +60,7 @@ class RatisReplicaTest {
 
     @Test
     void singleMemberLeadsAndServes() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.leader();
 
             cluster.put("n1", "k", "v");
@@ -71,16 +71,16 @@ class RatisReplicaTest {
 
     @Test
     void manyConcurrentProposalsAreAllAppliedOnceAndInOrder() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
-            List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
+            List<CompletableFuture<CommandResult>> responses = new ArrayList<>();
 
             for (int i = 0; i < 2_000; i++) {
-                answers.add(cluster.replica(leader).propose(Cluster.put("k" + i, "v" + i)));
+                responses.add(cluster.replica(leader).propose(Cluster.put("k" + i, "v" + i)));
             }
 
-            List<Long> revisions = answers.stream()
-                    .map(answer -> Cluster.get(answer).getRevision())
+            List<Long> revisions = responses.stream()
+                    .map(response -> Cluster.get(response).getRevision())
                     .toList();
             for (int i = 0; i < revisions.size(); i++) {
                 assertThat(revisions.get(i)).isEqualTo(i + 1);
@@ -95,8 +95,8 @@ class RatisReplicaTest {
     }
 
     @Test
-    void theFormsOfCallsThatF19ef70HadGoOnWorking() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void theMethodOverloadsOfF19ef70StillWork() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             cluster.put(leader, "k", "v");
             ByteString key = ScopedKey.of("", ByteString.copyFromUtf8("k"));
@@ -113,7 +113,7 @@ class RatisReplicaTest {
 
     @Test
     void stateSurvivesARestartOfAll() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.leader();
             for (int i = 0; i < 20; i++) {
                 cluster.put("n1", "k" + i, "v" + i);
@@ -135,7 +135,7 @@ class RatisReplicaTest {
 
     @Test
     void readAtARevisionWaitsForItAndSaysWhatWasReached() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.leader();
             long revision = cluster.put("n1", "k", "v").getRevision();
             ReadOptions reached = ReadOptions.newBuilder()
@@ -155,10 +155,10 @@ class RatisReplicaTest {
     }
 
     @Test
-    void aLeaderWhosePortIsClosedIsGivenUpLongBeforeTheElectionTimeout() throws Exception {
+    void aLeaderWhosePortIsClosedIsReplacedLongBeforeTheElectionTimeout() throws Exception {
         // By its own timeout, a follower would start an election after a minute.
         Timings timings = new Timings(Duration.ofSeconds(1), Duration.ofSeconds(120), Duration.ofSeconds(130));
-        try (Cluster cluster = Cluster.start(folder, 3, options -> withTimings(options, timings))) {
+        try (Cluster cluster = Cluster.start(directory, 3, options -> withTimings(options, timings))) {
             String first = cluster.leader();
             cluster.put(first, "k", "v");
 
@@ -176,9 +176,9 @@ class RatisReplicaTest {
     }
 
     @Test
-    void withoutALeaderChangesFailAsSoonAsTheirCallerWaitsNoLonger() {
+    void withoutALeaderWritesFailAtTheCallersTimeout() {
         Timings patient = new Timings(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofHours(1));
-        try (Cluster cluster = Cluster.start(folder, 3, options -> withTimings(options, patient))) {
+        try (Cluster cluster = Cluster.start(directory, 3, options -> withTimings(options, patient))) {
             cluster.leader();
             cluster.stop("n1");
             cluster.stop("n2");
@@ -208,7 +208,7 @@ class RatisReplicaTest {
     void followersApplyALoneWriteLongBeforeTheNextHeartbeat() {
         Timings heartbeatEachFiveSeconds =
                 new Timings(Duration.ofSeconds(10), Duration.ofSeconds(11), Duration.ofSeconds(30));
-        try (Cluster cluster = Cluster.start(folder, 3, options -> withTimings(options, heartbeatEachFiveSeconds))) {
+        try (Cluster cluster = Cluster.start(directory, 3, options -> withTimings(options, heartbeatEachFiveSeconds))) {
             long revision = cluster.put(cluster.leader(), "k", "v").getRevision();
             ReadOptions written = ReadOptions.newBuilder()
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -234,8 +234,8 @@ class RatisReplicaTest {
     }
 
     @Test
-    void leaderThatIsCutOffNeverAnswersStale() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aPartitionedLeaderNeverServesAStaleRead() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String old = cluster.leader();
             cluster.put(old, "k", "before");
             assertThat(cluster.read(old, "k")).isEqualTo("before");
@@ -279,7 +279,7 @@ class RatisReplicaTest {
 
     @Test
     void proposalOfALeaderThatIsCutOffHasAnUnknownOutcome() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String old = cluster.leader();
             cluster.put(old, "k", "before");
 
@@ -298,8 +298,8 @@ class RatisReplicaTest {
     }
 
     @Test
-    void keeperIsToldOfLeadershipAndAKeepaliveIsProved() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void theLeaseKeeperTracksLeadershipAndAKeepaliveConfirmsIt() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
 
             assertThat(Cluster.get(cluster.replica(cluster.follower()).keepAlive("", List.of(7L)))

@@ -11,23 +11,23 @@ class ReadinessTest {
     private long millis;
 
     private boolean after(long passed, long applied, long committed) {
-        return after(passed, new Readiness.Seen(true, 3, 3, applied, committed));
+        return after(passed, new Readiness.Sample(true, 3, 3, applied, committed));
     }
 
-    private boolean after(long passed, Readiness.Seen seen) {
+    private boolean after(long passed, Readiness.Sample seen) {
         millis += passed;
-        return readiness.look(seen, TimeUnit.MILLISECONDS.toNanos(millis));
+        return readiness.update(seen, TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @Test
-    void whoHasAppliedWhatWasCommittedAMomentAgoIsReady() {
+    void aMemberThatHasAppliedRecentCommitsIsReady() {
         assertThat(after(50, 10, 20)).isFalse();
         assertThat(after(50, 20, 30)).isTrue();
         assertThat(after(50, 30, 40)).isTrue();
     }
 
     @Test
-    void whoIsBehindForAMomentStaysReady() {
+    void aMemberThatLagsBrieflyStaysReady() {
         after(50, 10, 10);
         after(50, 10, 20);
 
@@ -37,7 +37,7 @@ class ReadinessTest {
     }
 
     @Test
-    void whoFallsBehindForLongerIsNotUntilItHasCaughtUp() {
+    void aMemberThatLagsForLongerIsUnreadyUntilItCatchesUp() {
         after(50, 10, 10);
         after(50, 10, 20);
 
@@ -48,16 +48,16 @@ class ReadinessTest {
 
     @Test
     void afterAStartAnEntryOfThePresentTermMustBeAppliedFirst() {
-        Readiness.Seen replayed = new Readiness.Seen(true, 3, 2, 10, 10);
+        Readiness.Sample replayed = new Readiness.Sample(true, 3, 2, 10, 10);
         after(50, replayed);
 
         assertThat(after(50, replayed)).isFalse();
-        assertThat(after(50, new Readiness.Seen(true, 3, 3, 11, 11))).isTrue();
+        assertThat(after(50, new Readiness.Sample(true, 3, 3, 11, 11))).isTrue();
     }
 
     @Test
-    void withoutALeaderNobodyIsReady() {
-        Readiness.Seen alone = new Readiness.Seen(false, 3, 3, 10, 10);
+    void withoutALeaderNoMemberIsReady() {
+        Readiness.Sample alone = new Readiness.Sample(false, 3, 3, 10, 10);
         after(50, alone);
 
         assertThat(after(50, alone)).isFalse();

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class RelocationTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void memberThatWasMovedVotesAgainAndIsListedWhereItIs() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.put("n1", "k", "v");
             String moved = cluster.follower();
             cluster.stop(moved);
@@ -39,7 +39,7 @@ class RelocationTest {
                     .findFirst()
                     .orElseThrow();
             cluster.stop(third);
-            cluster.putSurely(leader, "k", "needs the moved one");
+            cluster.putWithRetries(leader, "k", "needs the moved one");
             assertThat(cluster.read(moved, "k")).isEqualTo("needs the moved one");
         }
     }
@@ -47,7 +47,7 @@ class RelocationTest {
     /** There is no majority, and so no leader, until the other member learns the new address. */
     @Test
     void oneOfTwoMayBeMoved() {
-        try (Cluster cluster = Cluster.start(folder, 2)) {
+        try (Cluster cluster = Cluster.start(directory, 2)) {
             cluster.put("n1", "k", "v");
             cluster.stop("n2");
 
@@ -55,14 +55,14 @@ class RelocationTest {
             cluster.start(cluster.address("n2"), cluster.all());
 
             awaitListed(cluster);
-            cluster.putSurely("n1", "k", "w");
+            cluster.putWithRetries("n1", "k", "w");
             assertThat(cluster.read("n2", "k")).isEqualTo("w");
         }
     }
 
     @Test
     void allMayBeMovedAtOnceAlsoThoseThatJoined() {
-        try (Cluster cluster = Cluster.start(folder, 2)) {
+        try (Cluster cluster = Cluster.start(directory, 2)) {
             cluster.start(cluster.address("n3"), List.of());
             PeerAddress third = cluster.address("n3");
             change(
@@ -82,7 +82,7 @@ class RelocationTest {
 
             awaitListed(cluster);
             assertThat(cluster.read("n1", "k")).isEqualTo("v");
-            cluster.putSurely("n3", "k", "w");
+            cluster.putWithRetries("n3", "k", "w");
             // A restarted member reads the addresses from the configuration, whatever its settings say.
             cluster.stop("n2");
             cluster.restart("n2");
@@ -92,8 +92,8 @@ class RelocationTest {
 
     /** One of the two nodes is started on a copy of the other's data directory, and both could vote. */
     @Test
-    void memberIsNowhereElseWhileItRuns() {
-        try (Cluster cluster = Cluster.start(folder, 2)) {
+    void aCopyOfARunningMemberIsRefused() {
+        try (Cluster cluster = Cluster.start(directory, 2)) {
             MembershipChange elsewhere = MembershipChange.newBuilder()
                     .setMove(MoveChange.newBuilder()
                             .setId("n1")

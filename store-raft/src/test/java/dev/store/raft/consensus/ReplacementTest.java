@@ -24,19 +24,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ReplacementTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void stalledReplacementKeepsThreeVotersAndBlocksNothing() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3, Cluster::tiny)) {
+        try (Cluster cluster = Cluster.start(directory, 3, Cluster::tiny)) {
             String leader = cluster.leader();
             String lost = cluster.follower();
             String third = otherThan(leader, lost);
             cluster.put(leader, "k", "v");
             cluster.putUntilPurged(leader, 5);
             cluster.stop(lost);
-            Folders.delete(folder.resolve(lost));
-            cluster.putSurely(leader, "k", "w");
+            Folders.delete(directory.resolve(lost));
+            cluster.putWithRetries(leader, "k", "w");
             // Ratis counts a node as caught up once it has the last configuration entry, which each new leader appends.
             cluster.transferLeadership(leader, third);
             cluster.transferLeadership(third, leader);
@@ -65,7 +65,7 @@ class ReplacementTest {
             assertThat(quorum(cluster, third).voters()).hasSize(3).doesNotContain(lost);
             assertThat(replacing(cluster, third)).isEmpty();
             cluster.stop(leader);
-            cluster.putSurely(third, "k", "x");
+            cluster.putWithRetries(third, "k", "x");
             assertThat(cluster.read(lost, "k")).isEqualTo("x");
             assertThat(cluster.node(lost).parts().fatal).isEmpty();
         }
@@ -73,12 +73,12 @@ class ReplacementTest {
 
     @Test
     void stalledAddCanBeCanceledAndTheRestartedNodeStaysALearner() {
-        try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
+        try (Cluster cluster = Cluster.start(directory, 1, Cluster::tiny)) {
             cluster.putUntilPurged(cluster.leader(), 5);
             // Puts a configuration entry behind the snapshot, as in the test above.
             cluster.stop("n1");
             cluster.restart("n1");
-            cluster.putSurely("n1", "k", "v");
+            cluster.putWithRetries("n1", "k", "v");
             cluster.partition().starve("n2");
             cluster.start(cluster.address("n2"), List.of());
             RatisReplica leader = cluster.replica("n1");
@@ -114,7 +114,7 @@ class ReplacementTest {
     /** Ratis checks its own timeout only when the leader is idle. */
     @Test
     void addOfANodeThatDiedGivesUpUnderSteadyWrites() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.put("n1", "k", "v");
             cluster.partition().starve("n2");
             cluster.start(cluster.address("n2"), List.of());

@@ -30,8 +30,8 @@ class ReplicationLinkTest {
     private int writes;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws IOException {
-        cluster = new Cluster(folder);
+    void start(@TempDir Path directory) throws IOException {
+        cluster = new Cluster(directory);
         Map<String, Integer> ports = new HashMap<>();
         for (String name : List.of("n1", "n2", "n3")) {
             ports.put(name, Cluster.freePort());
@@ -47,7 +47,7 @@ class ReplicationLinkTest {
                         options.dataDirectory(),
                         "127.0.0.1:" + ports.get(options.self().name())),
                 // No election may interfere, however busy the machine is.
-                new ReplicaOptions.Timings(Duration.ofSeconds(3), Duration.ofSeconds(5), Cluster.PATIENCE),
+                new ReplicaOptions.Timings(Duration.ofSeconds(3), Duration.ofSeconds(5), Cluster.TIMEOUT),
                 options.storage(),
                 options.batching());
         cluster.start(3);
@@ -55,7 +55,7 @@ class ReplicationLinkTest {
 
     @BeforeEach
     void awaitLinks() {
-        cluster.putSurely(cluster.leader(), "first", "v");
+        cluster.putWithRetries(cluster.leader(), "first", "v");
         leader = cluster.leader();
         Cluster.await("a link to each follower", this::linked);
     }

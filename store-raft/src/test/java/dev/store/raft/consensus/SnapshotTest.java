@@ -45,12 +45,12 @@ class SnapshotTest {
             .build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void followerThatMissedMoreThanTheLogHoldsIsBroughtBackWhileItServes(boolean stored) {
-        Cluster cluster = new Cluster(folder);
+        Cluster cluster = new Cluster(directory);
         cluster.tuning = Cluster::tiny;
         cluster.stored = stored;
         try (cluster) {
@@ -83,7 +83,7 @@ class SnapshotTest {
 
     @Test
     void entriesThatComeAgainAfterARestartAreSkipped() {
-        try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
+        try (Cluster cluster = Cluster.start(directory, 1, Cluster::tiny)) {
             cluster.leader();
             cluster.putUntilPurged("n1", 0);
             // Simulates a background flush: the state is ahead of the latest snapshot, but behind the log.
@@ -104,7 +104,7 @@ class SnapshotTest {
 
     @Test
     void restartedMemberTakesSnapshotsAlsoWhileTheLogIsKeptFromBeforeTheLastOne() {
-        Cluster cluster = new Cluster(folder);
+        Cluster cluster = new Cluster(directory);
         cluster.tuning = options -> new ReplicaOptions(
                 options.self(),
                 options.groupId(),
@@ -119,13 +119,13 @@ class SnapshotTest {
             for (int i = 0; i < 10; i++) {
                 cluster.put("n1", "k", "v" + i);
             }
-            Cluster.get(cluster.replica("n1").writeSnapshot(folder.resolve("first.zip")));
+            Cluster.get(cluster.replica("n1").writeSnapshot(directory.resolve("first.zip")));
 
             cluster.stop("n1");
             cluster.restart("n1");
             cluster.leader();
             cluster.put("n1", "k", "after");
-            Cluster.get(cluster.replica("n1").writeSnapshot(folder.resolve("second.zip")));
+            Cluster.get(cluster.replica("n1").writeSnapshot(directory.resolve("second.zip")));
 
             cluster.put("n1", "k", "later");
             assertThat(cluster.read("n1", "k")).isEqualTo("later");
@@ -134,13 +134,13 @@ class SnapshotTest {
     }
 
     @Test
-    void stateIsMadeAgainFromTheSnapshotWhenItIsMissing() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
+    void missingStateIsRebuiltFromTheSnapshot() throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 1, Cluster::tiny)) {
             cluster.leader();
             cluster.putUntilPurged("n1", 0);
             cluster.put("n1", "k", "v");
             cluster.stop("n1");
-            Folders.delete(folder.resolve("n1/db"));
+            Folders.delete(directory.resolve("n1/db"));
 
             cluster.restart("n1");
 
@@ -151,33 +151,33 @@ class SnapshotTest {
 
     @Test
     void stateWithoutAnySnapshotIsEnoughToStart() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
+        try (Cluster cluster = Cluster.start(directory, 1, Cluster::tiny)) {
             cluster.leader();
             cluster.putUntilPurged("n1", 0);
             cluster.put("n1", "k", "v");
             cluster.node("n1").parts().keyspace().flush();
             cluster.stop("n1");
             // The process died while Ratis replaced the snapshot directory.
-            Files.move(folder.resolve("n1/snapshots"), folder.resolve("n1/snapshots.tmp2026"));
+            Files.move(directory.resolve("n1/snapshots"), directory.resolve("n1/snapshots.tmp2026"));
 
             cluster.restart("n1");
 
             cluster.leader();
             assertThat(cluster.read("n1", "k")).isEqualTo("v");
-            assertThat(folder.resolve("n1/snapshots.tmp2026")).doesNotExist();
+            assertThat(directory.resolve("n1/snapshots.tmp2026")).doesNotExist();
         }
     }
 
     @Test
     void memberWhoseLogWasTakenAwayDoesNotStart() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.leader();
             cluster.put("n1", "k", "v");
             cluster.put("n1", "k", "w");
             cluster.node("n1").parts().keyspace().flush();
             cluster.stop("n1");
-            Folders.delete(DataFolder.raftFolder(folder.resolve("n1")));
-            Path snapshots = folder.resolve("n1/snapshots");
+            Folders.delete(DataFolder.raftFolder(directory.resolve("n1")));
+            Path snapshots = directory.resolve("n1/snapshots");
             Folders.delete(snapshots);
             Files.createDirectories(snapshots.resolve("1_0"));
             Files.writeString(snapshots.resolve("1_0").resolve("COMPLETE"), "0\n");
@@ -192,11 +192,11 @@ class SnapshotTest {
 
     @Test
     void memberWhoseOpenSegmentWasEmptiedDoesNotStart() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String member = cluster.follower();
             cluster.put(leader, "k", "v");
-            Path data = folder.resolve(member);
+            Path data = directory.resolve(member);
             long committed = cluster.replica(leader).info().committedIndex();
             Cluster.await("the commit index marker", () -> CommitIndexNote.read(data) >= committed);
             cluster.stop(member);
@@ -222,9 +222,9 @@ class SnapshotTest {
 
     @Test
     void snapshotFileBecomesANewClusterThatOthersCanJoin() throws IOException {
-        Path file = folder.resolve("snapshot.zip");
+        Path file = directory.resolve("snapshot.zip");
         long revision;
-        try (Cluster old = new Cluster(folder.resolve("old"))) {
+        try (Cluster old = new Cluster(directory.resolve("old"))) {
             old.stored = true;
             old.start(3);
             old.leader();
@@ -238,16 +238,16 @@ class SnapshotTest {
             assertThat(revision).isEqualTo(50);
             assertThat(written.bytes()).isEqualTo(Files.size(file));
             assertThatThrownBy(() ->
-                            SnapshotRestore.restore(file, "n1", old.groupId, folder.resolve("same"), Clock.systemUTC()))
+                            SnapshotRestore.restore(file, "n1", old.groupId, directory.resolve("same"), Clock.systemUTC()))
                     .hasMessageContaining("expected: a new id");
         }
 
-        try (Cluster restored = new Cluster(folder.resolve("new"))) {
+        try (Cluster restored = new Cluster(directory.resolve("new"))) {
             restored.stored = true;
             restored.groupId = UUID.randomUUID();
             for (String name : List.of("n1", "n2", "n3")) {
                 SnapshotRestore.Restored done = SnapshotRestore.restore(
-                        file, name, restored.groupId, folder.resolve("new").resolve(name), Clock.systemUTC());
+                        file, name, restored.groupId, directory.resolve("new").resolve(name), Clock.systemUTC());
                 assertThat(done.revision()).isEqualTo(revision);
             }
             restored.start(3);
@@ -280,8 +280,8 @@ class SnapshotTest {
 
     @Test
     void damagedSnapshotFileIsRefused() throws IOException {
-        Path file = folder.resolve("snapshot.zip");
-        try (Cluster cluster = Cluster.start(folder.resolve("old"), 1)) {
+        Path file = directory.resolve("snapshot.zip");
+        try (Cluster cluster = Cluster.start(directory.resolve("old"), 1)) {
             cluster.leader();
             byte[] noise = new byte[20_000];
             new Random(7).nextBytes(noise);
@@ -292,7 +292,7 @@ class SnapshotTest {
         long size = Files.size(file);
 
         for (long at = 0; at < size; at += 1 + size / 40) {
-            Path damaged = folder.resolve("damaged.zip");
+            Path damaged = directory.resolve("damaged.zip");
             Files.copy(file, damaged, StandardCopyOption.REPLACE_EXISTING);
             try (RandomAccessFile bytes = new RandomAccessFile(damaged.toFile(), "rw")) {
                 bytes.seek(at);
@@ -300,7 +300,7 @@ class SnapshotTest {
                 bytes.seek(at);
                 bytes.write(old ^ 0x40);
             }
-            Path target = folder.resolve("restored-" + at);
+            Path target = directory.resolve("restored-" + at);
             try {
                 SnapshotRestore.restore(damaged, "n1", UUID.randomUUID(), target, Clock.systemUTC());
                 accepted.add(at);

@@ -19,7 +19,7 @@ import org.rocksdb.Status;
 /** Tests {@link StartChecks}. */
 class StartChecksTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void failureWithoutSignsOfDamageIsRetryable() {
@@ -41,7 +41,7 @@ class StartChecksTest {
 
     private boolean isRetryable(Exception failure) {
         PeerAddress self = new PeerAddress("n1", "127.0.0.1:1", "127.0.0.1:2");
-        return StartChecks.explain(ReplicaOptions.of(self, UUID.randomUUID(), List.of(self), folder), failure)
+        return StartChecks.explain(ReplicaOptions.of(self, UUID.randomUUID(), List.of(self), directory), failure)
                 .isRetryable();
     }
 }

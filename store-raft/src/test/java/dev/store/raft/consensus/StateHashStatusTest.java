@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class StateHashStatusTest {
     @Test
-    void theStateHashInAStatusBelongsToItsAppliedIndex(@TempDir Path folder) {
-        try (Cluster cluster = new Cluster(folder)) {
+    void theStateHashInAStatusBelongsToItsAppliedIndex(@TempDir Path directory) {
+        try (Cluster cluster = new Cluster(directory)) {
             cluster.stored = true;
             String member = cluster.start(1).leader();
-            cluster.putSurely(member, "k", "first");
+            cluster.putWithRetries(member, "k", "first");
             Map<Long, Long> hashes = new HashMap<>();
 
             CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {

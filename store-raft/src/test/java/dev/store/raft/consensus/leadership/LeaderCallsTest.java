@@ -7,7 +7,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.consensus.Cluster;
-import dev.store.raft.consensus.Unreachable;
+import dev.store.raft.consensus.UnreachableMember;
 import dev.store.raft.consensus.leadership.LeaderCalls.Repeat;
 import dev.store.raft.consensus.leadership.LeaderCalls.Target;
 import java.time.Duration;
@@ -116,6 +116,6 @@ class LeaderCallsTest {
     }
 
     private static Target member(String name) {
-        return new Target(name, Unreachable.member(new StoreException(ErrorCode.INTERNAL, "not called")), false);
+        return new Target(name, UnreachableMember.member(new StoreException(ErrorCode.INTERNAL, "not called")), false);
     }
 }

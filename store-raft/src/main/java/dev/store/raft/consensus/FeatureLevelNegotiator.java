@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * can stamp its entries with that level. A level that an entry has carried is permanent. Polling stops once the newest
  * level is in effect.
  */
-final class LevelSurvey {
-    private static final Logger LOG = LoggerFactory.getLogger(LevelSurvey.class);
+final class FeatureLevelNegotiator {
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelNegotiator.class);
     private static final long TIMEOUT_MS = 900;
-    private static final long LOOK_MS = 1_000;
+    private static final long POLL_MS = 1_000;
 
     /** An older result is not trusted, because another member may have joined since. */
     private static final long VALID_NANOS = Duration.ofSeconds(10).toNanos();
@@ -38,7 +38,7 @@ final class LevelSurvey {
 
     private record Finding(int level, long atNanos) {}
 
-    LevelSurvey(Leadership leadership, KeyspaceHolder holder, RaftPort raft) {
+    FeatureLevelNegotiator(Leadership leadership, KeyspaceHolder holder, RaftPort raft) {
         this.leadership = leadership;
         this.holder = holder;
         this.raft = raft;
@@ -66,36 +66,36 @@ final class LevelSurvey {
             if (holder.with(Keyspace::featureLevel) >= FeatureLevel.NEWEST) {
                 return;
             }
-            look();
+            poll();
         } catch (RuntimeException e) {
             LOG.debug("cannot poll the members for their feature levels", e);
         }
-        var unused = background.schedule(() -> repeat(background), LOOK_MS, TimeUnit.MILLISECONDS);
+        var unused = background.schedule(() -> repeat(background), POLL_MS, TimeUnit.MILLISECONDS);
     }
 
     /** On the leader, asks all members for their feature level. */
-    private void look() {
+    private void poll() {
         if (!leadership.leading()) {
             return;
         }
         long now = System.nanoTime();
-        List<CompletableFuture<Integer>> answers = new ArrayList<>();
+        List<CompletableFuture<Integer>> responses = new ArrayList<>();
         RaftConfiguration configuration = raft.division().getRaftConf();
         for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
             for (RaftPeer member : configuration.getAllPeers(role)) {
                 if (!member.getId().equals(raft.self())) {
-                    answers.add(levelOf(member));
+                    responses.add(levelOf(member));
                 }
             }
         }
-        var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        var unused = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     int level = FeatureLevel.NEWEST;
-                    for (CompletableFuture<Integer> answer : answers) {
-                        level = Math.min(level, answer.join());
+                    for (CompletableFuture<Integer> response : responses) {
+                        level = Math.min(level, response.join());
                     }
                     if (level > finding.level) {
-                        LOG.info("feature level: {}, supported by all {} members", level, answers.size() + 1);
+                        LOG.info("feature level: {}, supported by all {} members", level, responses.size() + 1);
                     }
                     finding = new Finding(level, now);
                 });
@@ -110,6 +110,6 @@ final class LevelSurvey {
                 .stateHashes()
                 .completeOnTimeout(StateHashes.getDefaultInstance(), TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> StateHashes.getDefaultInstance())
-                .thenApply(answer -> Math.max(FeatureLevel.FIRST, answer.getLevel()));
+                .thenApply(response -> Math.max(FeatureLevel.FIRST, response.getLevel()));
     }
 }

@@ -21,7 +21,7 @@ import java.time.Clock;
  * @param fatal is called when this member must shut down
  * @param version the version of the program, for status responses
  */
-public record ReplicaParts(
+public record ReplicaDependencies(
         MemberClients members,
         KeyspaceOpener keyspaces,
         WatchFactory watches,
@@ -39,7 +39,7 @@ public record ReplicaParts(
          * @param applied receives every change
          * @param leases receives every change of a lease
          */
-        Keyspace open(Path folder, AppliedListener applied, LeaseObserver leases);
+        Keyspace open(Path directory, AppliedListener applied, LeaseObserver leases);
     }
 
     /** Creates the watch hub. */

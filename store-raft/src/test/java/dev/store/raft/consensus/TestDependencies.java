@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 
 /** The dependencies of a replica under test, which record how the replica uses them. */
-final class TestParts {
+final class TestDependencies {
     final List<String> fatal = new CopyOnWriteArrayList<>();
     final List<Long> revisions = new CopyOnWriteArrayList<>();
     final List<Long> installed = new CopyOnWriteArrayList<>();
@@ -29,12 +29,12 @@ final class TestParts {
     /** Supplies the keyspace's feature level. */
     volatile IntSupplier featureLevel = () -> 0;
 
-    TestParts(MemberClients members, boolean stored) {
+    TestDependencies(MemberClients members, boolean stored) {
         this.members = members;
         this.stored = stored;
     }
 
-    ReplicaParts parts() {
+    ReplicaDependencies parts() {
         AppliedListener listener = new AppliedListener() {
             @Override
             public void onApplied(List<RevisionEvents> changes, long currentRevision, long compactRevision) {
@@ -46,21 +46,21 @@ final class TestParts {
                 installed.add(currentRevision);
             }
         };
-        return new ReplicaParts(
+        return new ReplicaDependencies(
                 members,
-                (folder, applied, keeper) -> {
+                (directory, applied, keeper) -> {
                     if (stored) {
                         StoredKeyspace keyspace = StoredKeyspace.open(
-                                RocksStore.open(folder, StorageOptions.DEFAULT, fatal::add),
+                                RocksStore.open(directory, StorageOptions.DEFAULT, fatal::add),
                                 new StoredKeyspace.Observers(applied, keeper, Runnable::run, e -> fatal.add("" + e)));
                         featureLevel = keyspace::featureLevel;
                         return keyspace;
                     }
-                    MapKeyspace keyspace = MapKeyspace.open(folder, applied);
+                    MapKeyspace keyspace = MapKeyspace.open(directory, applied);
                     keyspaces.add(keyspace);
                     return keyspace;
                 },
-                history -> new ReplicaParts.WatchFeed(new NoWatches(), listener),
+                history -> new ReplicaDependencies.WatchFeed(new NoWatches(), listener),
                 leases,
                 Clock.systemUTC(),
                 (reason, cause) -> fatal.add(reason),

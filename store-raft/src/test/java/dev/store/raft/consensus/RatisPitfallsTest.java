@@ -46,13 +46,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Regression tests for the pitfalls of Ratis that Store works around, one test for each. */
 @Timeout(60)
-class TrapsTest {
+class RatisPitfallsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void commandTooLargeForAnEntryIsRefusedWithoutDeposingTheLeader() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             long term = cluster.replica(leader).info().term();
 
@@ -70,7 +70,7 @@ class TrapsTest {
     /** This happens, for example, while the follower installs a snapshot and the leader keeps sending. */
     @Test
     void followerThatDoesNotApplyKeepsWhatItIsSentOnDiskAndNotOnItsHeap() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String follower = cluster.follower();
             RaftServer.Division division =
@@ -101,7 +101,7 @@ class TrapsTest {
 
     @Test
     void applicationErrorIsAResultAndReadsGoOn() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.leader();
             cluster.put("n1", "k", "v");
 
@@ -115,32 +115,32 @@ class TrapsTest {
     }
 
     @Test
-    void stateThatCannotBeWrittenEndsTheMemberAndOnlyIt() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aFailedStateWriteShutsDownOnlyThatMember() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String sick = cluster.follower();
             cluster.put(leader, "k", "v");
 
             cluster.node(sick).parts().keyspace().breakDown();
-            cluster.putSurely(leader, "k", "w");
+            cluster.putWithRetries(leader, "k", "w");
 
             Cluster.await(
                     sick + " to stop", () -> !cluster.node(sick).parts().fatal.isEmpty());
             assertThat(cluster.node(sick).parts().fatal.get(0)).contains("cannot apply a log entry");
-            cluster.putSurely(leader, "k", "x");
+            cluster.putWithRetries(leader, "k", "x");
             assertThat(cluster.node(leader).parts().fatal).isEmpty();
         }
     }
 
     @Test
-    void logThatCannotBeWrittenEndsTheMember() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3, Cluster::tiny)) {
+    void aFailedLogWriteShutsDownTheMember() throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 3, Cluster::tiny)) {
             String leader = cluster.leader();
             String sick = cluster.follower();
             cluster.put(leader, "k", "v");
 
             // Simulates a failed disk: the next log segment cannot be created.
-            Path log = DataFolder.raftFolder(folder.resolve(sick));
+            Path log = DataFolder.raftFolder(directory.resolve(sick));
             Files.move(log, log.resolveSibling("gone"));
             String value = "x".repeat(2_000);
             for (int i = 0; i < 40; i++) {
@@ -154,8 +154,8 @@ class TrapsTest {
     }
 
     @Test
-    void replicaThatDivergesTakesItselfOutAndDoesNotComeBack() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aDivergedReplicaShutsDownAndRefusesToRestart() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String odd = cluster.follower();
             cluster.put(leader, "k", "v");
@@ -177,7 +177,7 @@ class TrapsTest {
 
     @Test
     void requestsOfRatisOwnClientsAreRefusedAndTheLeaderStays() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.leader();
             cluster.put("n1", "k", "v");
             long term = cluster.replica("n1").info().term();
@@ -207,7 +207,7 @@ class TrapsTest {
 
     @Test
     void tornLogTailIsRepairedAndDamageInTheMiddleIsRefused() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.leader();
             for (int i = 0; i < 10; i++) {
                 cluster.put("n1", "k" + i, "v");
@@ -241,7 +241,7 @@ class TrapsTest {
 
     @Test
     void repeatedOperationIsAppliedOnceAlsoByTheNextLeader() {
-        Cluster cluster = new Cluster(folder);
+        Cluster cluster = new Cluster(directory);
         cluster.stored = true;
         try (cluster) {
             cluster.start(3);
@@ -266,8 +266,8 @@ class TrapsTest {
     }
 
     @Test
-    void portInUseIsAnErrorAndNotTheEndOfTheProcess() throws IOException {
-        Cluster cluster = new Cluster(folder);
+    void aPortInUseThrowsInsteadOfExitingTheProcess() throws IOException {
+        Cluster cluster = new Cluster(directory);
         PeerAddress self = cluster.address("n1");
         int port = Integer.parseInt(
                 self.raftEndpoint().substring(self.raftEndpoint().indexOf(':') + 1));
@@ -289,7 +289,7 @@ class TrapsTest {
     @Test
     void fullQueueRefusesWithoutProposing() {
         try (Cluster cluster = Cluster.start(
-                folder,
+                directory,
                 1,
                 options -> new ReplicaOptions(
                         options.self(),
@@ -300,15 +300,15 @@ class TrapsTest {
                         options.storage(),
                         new ReplicaOptions.Batching(1, 10, 1024, 20, 64 << 10)))) {
             cluster.leader();
-            List<CompletableFuture<CommandResult>> answers = IntStream.range(0, 2_000)
+            List<CompletableFuture<CommandResult>> responses = IntStream.range(0, 2_000)
                     .mapToObj(i -> cluster.replica("n1").localCalls().propose(Cluster.put("k", "v" + i)))
                     .toList();
 
             long applied = 0;
             long refused = 0;
-            for (CompletableFuture<CommandResult> answer : answers) {
+            for (CompletableFuture<CommandResult> response : responses) {
                 try {
-                    Cluster.get(answer);
+                    Cluster.get(response);
                     applied++;
                 } catch (StoreException e) {
                     assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED);
@@ -323,7 +323,7 @@ class TrapsTest {
 
     @Test
     void memberThatLostWhatItAcknowledgedIsSentItAgainAlsoAfterALongAbsence() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String member = cluster.follower();
             for (int i = 0; i < 20; i++) {
@@ -334,7 +334,7 @@ class TrapsTest {
             cluster.stop(member);
             tearOff(openLog(cluster, member));
             // Simulates an immediate kill: nothing was flushed, and no commit index was recorded.
-            Path data = folder.resolve(member);
+            Path data = directory.resolve(member);
             Folders.delete(data.resolve("db"));
             Files.deleteIfExists(data.resolve("COMMITTED"));
 
@@ -351,8 +351,8 @@ class TrapsTest {
     }
 
     @Test
-    void memberThatTheLeaderTriedInVainIsSentTheLogOnceItIsBack() {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aMemberThatWasUnreachableIsSentTheLogOnceItIsBack() {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String member = cluster.follower();
             cluster.stop(member);
@@ -369,8 +369,8 @@ class TrapsTest {
     }
 
     @Test
-    void memberThatIsAwayIsTriedNowAndThenAndNotAsFastAsTheLeaderCan() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void theLeaderBacksOffFromAMemberThatIsDown() throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String member = cluster.follower();
             cluster.put(leader, "k", "v");
@@ -386,7 +386,7 @@ class TrapsTest {
 
     @Test
     void memberWhoseLogEndsBeforeItsSnapshotGoesOnFromTheSnapshot() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3, TrapsTest::snapshotsInOneSegment)) {
+        try (Cluster cluster = Cluster.start(directory, 3, RatisPitfallsTest::snapshotsInOneSegment)) {
             String leader = cluster.leader();
             String member = cluster.follower();
             String value = "x".repeat(2_000);
@@ -408,7 +408,7 @@ class TrapsTest {
             }
             assertThat(frame).isNotNull();
             Files.write(log, Arrays.copyOf(content, at));
-            Path data = folder.resolve(member);
+            Path data = directory.resolve(member);
             Folders.delete(data.resolve("db"));
             Files.deleteIfExists(data.resolve("COMMITTED"));
 
@@ -454,7 +454,7 @@ class TrapsTest {
     private static void hangUpOn(int connections, PeerAddress address) throws IOException {
         int port = Integer.parseInt(address.raftEndpoint().substring("127.0.0.1:".length()));
         try (ServerSocket socket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
-            socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+            socket.setSoTimeout((int) Cluster.TIMEOUT.toMillis());
             for (int i = 0; i < connections; i++) {
                 socket.accept().close();
             }
@@ -466,7 +466,7 @@ class TrapsTest {
     }
 
     private static Path openLog(Cluster cluster, String member) throws IOException {
-        Path logs = DataFolder.raftFolder(cluster.folder.resolve(member))
+        Path logs = DataFolder.raftFolder(cluster.directory.resolve(member))
                 .resolve(cluster.groupId.toString())
                 .resolve("current");
         List<Path> open = Folders.list(logs).stream()

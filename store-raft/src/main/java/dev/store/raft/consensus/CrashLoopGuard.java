@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An entry is identified by its index and its timestamp, so that an entry of a different log never matches.
  */
-public final class EntryUnderWay implements EntryGuard {
-    private static final Logger LOG = LoggerFactory.getLogger(EntryUnderWay.class);
+public final class CrashLoopGuard implements EntryGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(CrashLoopGuard.class);
 
     /** Larger commands are not printed, because they would flood the log output. */
     private static final int SHOWN_BYTES = 400;
@@ -32,31 +32,31 @@ public final class EntryUnderWay implements EntryGuard {
     private static final long NONE = -1;
 
     private final Path path;
-    private final String steppedOver;
+    private final String skippedEntry;
     private final Consumer<String> warnings;
-    private final ByteBuffer note = ByteBuffer.allocateDirect(3 * Long.BYTES);
+    private final ByteBuffer marker = ByteBuffer.allocateDirect(3 * Long.BYTES);
 
     // Only the apply thread uses these fields. It opens the file at the first entry, when this process has locked the
     // data directory.
     private boolean opened;
     private @Nullable FileChannel file;
-    private long endedAt = NONE;
-    private long endedAtStamp;
-    private long ends;
+    private long crashedAtIndex = NONE;
+    private long crashedAtTimestamp;
+    private long crashes;
 
     /**
      * Creates the guard for a member.
      *
      * @param path the marker file
-     * @param steppedOver the name of an entry whose commands are skipped, or empty
+     * @param skippedEntry the name of an entry whose commands are skipped, or empty
      */
-    public EntryUnderWay(Path path, String steppedOver) {
-        this(path, steppedOver, LOG::warn);
+    public CrashLoopGuard(Path path, String skippedEntry) {
+        this(path, skippedEntry, LOG::warn);
     }
 
-    EntryUnderWay(Path path, String steppedOver, Consumer<String> warnings) {
+    CrashLoopGuard(Path path, String skippedEntry, Consumer<String> warnings) {
         this.path = path;
-        this.steppedOver = steppedOver;
+        this.skippedEntry = skippedEntry;
         this.warnings = warnings;
     }
 
@@ -70,19 +70,19 @@ public final class EntryUnderWay implements EntryGuard {
         if (!opened) {
             open();
         }
-        if (!steppedOver.isEmpty() && steppedOver.equals(name(position, entry))) {
-            warnings.accept("log entry " + steppedOver + " is skipped because of raft.step-over: " + describe(entry));
+        if (!skippedEntry.isEmpty() && skippedEntry.equals(name(position, entry))) {
+            warnings.accept("log entry " + skippedEntry + " is skipped because of raft.step-over: " + describe(entry));
             return false;
         }
-        boolean again = position.index() == endedAt && entry.getWallTimeMs() == endedAtStamp;
+        boolean again = position.index() == crashedAtIndex && entry.getWallTimeMs() == crashedAtTimestamp;
         if (again) {
             warnings.accept(
                     "applying log entry " + name(position, entry) + " again; this process crashed while applying it "
-                            + (ends == 1 ? "last time" : "the last " + ends + " times") + ": " + describe(entry)
+                            + (crashes == 1 ? "last time" : "the last " + crashes + " times") + ": " + describe(entry)
                             + "; if it crashes again, see \"Crash loop on a bad log entry\" in"
                             + " docs/operations/troubleshooting.md");
         }
-        write(position.index(), entry.getWallTimeMs(), again ? ends + 1 : 1);
+        write(position.index(), entry.getWallTimeMs(), again ? crashes + 1 : 1);
         return true;
     }
 
@@ -95,7 +95,7 @@ public final class EntryUnderWay implements EntryGuard {
         return entry.getCommandsCount() + " commands, "
                 + entry.getCommandsList().stream()
                         .limit(SHOWN_COMMANDS)
-                        .map(EntryUnderWay::describe)
+                        .map(CrashLoopGuard::describe)
                         .collect(Collectors.joining(", "));
     }
 
@@ -112,10 +112,10 @@ public final class EntryUnderWay implements EntryGuard {
         opened = true;
         try {
             file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            if (file.read(note, 0) == note.capacity()) {
-                endedAt = note.getLong(0);
-                endedAtStamp = note.getLong(Long.BYTES);
-                ends = note.getLong(2 * Long.BYTES);
+            if (file.read(marker, 0) == marker.capacity()) {
+                crashedAtIndex = marker.getLong(0);
+                crashedAtTimestamp = marker.getLong(Long.BYTES);
+                crashes = marker.getLong(2 * Long.BYTES);
             }
         } catch (IOException e) {
             LOG.warn("cannot open {}, so a crash during apply will not be traced to its log entry", path, e);
@@ -127,9 +127,9 @@ public final class EntryUnderWay implements EntryGuard {
             return;
         }
         try {
-            note.clear();
-            note.putLong(index).putLong(stamp).putLong(times).flip();
-            int unused = file.write(note, 0);
+            marker.clear();
+            marker.putLong(index).putLong(stamp).putLong(times).flip();
+            int unused = file.write(marker, 0);
         } catch (IOException e) {
             LOG.debug("cannot record the entry that is being applied", e);
         }

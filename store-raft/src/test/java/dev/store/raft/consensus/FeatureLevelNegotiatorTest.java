@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link LevelSurvey}. */
+/** Tests {@link FeatureLevelNegotiator}. */
 @Timeout(90)
-class LevelSurveyTest {
+class FeatureLevelNegotiatorTest {
     private final AtomicInteger asked = new AtomicInteger();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void newRulesHoldOnceTheLastMemberKnowsThem() {
-        Cluster cluster = new Cluster(folder);
+    void theFeatureLevelRisesOnceTheLastMemberSupportsIt() {
+        Cluster cluster = new Cluster(directory);
         cluster.stored = true;
         cluster.calls = (name, member) -> name.equals("n3") ? ofTheFirstRelease(member) : member;
         try (cluster) {
@@ -29,12 +29,12 @@ class LevelSurveyTest {
             cluster.transferLeadership("n1", "n1");
             // The leader polls n3, and the others compare hashes with it. By then each has done so several times.
             Cluster.await("n3 to be asked", () -> asked.get() > 9);
-            cluster.putSurely("n1", "k", "by the old rules");
+            cluster.putWithRetries("n1", "k", "by the old rules");
             assertThat(level(cluster, cluster.leader())).isEqualTo(FeatureLevel.FIRST);
 
             cluster.calls = (name, member) -> member;
             Cluster.await("the new feature level", () -> {
-                cluster.putSurely("n1", "k", "value");
+                cluster.putWithRetries("n1", "k", "value");
                 return cluster.nodes.keySet().stream().allMatch(name -> level(cluster, name) == FeatureLevel.NEWEST);
             });
         }
@@ -50,8 +50,8 @@ class LevelSurveyTest {
                     if (method.getName().equals("stateHashes")) {
                         asked.incrementAndGet();
                         return member.stateHashes()
-                                .thenApply(answer ->
-                                        answer.toBuilder().clearLevel().build());
+                                .thenApply(response ->
+                                        response.toBuilder().clearLevel().build());
                     }
                     return method.invoke(member, arguments);
                 });

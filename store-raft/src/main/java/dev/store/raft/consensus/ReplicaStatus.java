@@ -34,7 +34,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a replica's role, progress, storage statistics and problems. */
-final class Status {
+final class ReplicaStatus {
     private final UUID groupId;
     private final long clusterId;
     private final long memberId;
@@ -46,14 +46,14 @@ final class Status {
     private final AppliedIndex applied;
     private final SnapshotStore snapshots;
     private final DiskSpace disk;
-    private final Path logFolder;
+    private final Path logDirectory;
     private final long startedAt = System.nanoTime();
     private final Readiness readiness = new Readiness();
     private final StoreStateMachine machine;
     private volatile boolean keepsUp;
     private volatile long logBytes;
 
-    Status(ReplicaOptions options, String version, Parts parts) {
+    ReplicaStatus(ReplicaOptions options, String version, Parts parts) {
         this.groupId = options.groupId();
         this.self = options.self().name();
         this.clusterId = MemberIds.cluster(groupId);
@@ -66,7 +66,7 @@ final class Status {
         this.machine = parts.machine();
         this.snapshots = parts.snapshots();
         this.disk = parts.disk();
-        this.logFolder = DataFolder.logFolder(options);
+        this.logDirectory = DataFolder.logFolder(options);
     }
 
     /** The components that the status is read from. */
@@ -81,15 +81,15 @@ final class Status {
 
     /** Measures the size of the log. Disk access may hang, so status requests use the last measurement. */
     void measure() {
-        logBytes = Folders.bytes(logFolder);
+        logBytes = Folders.bytes(logDirectory);
     }
 
     /** Checks and returns whether this member keeps up; called several times a second, by one thread. */
-    boolean look() {
+    boolean updateReadiness() {
         RaftServer.Division division = raft.division();
         DivisionInfo info = division.getInfo();
-        keepsUp = readiness.look(
-                new Readiness.Seen(
+        keepsUp = readiness.update(
+                new Readiness.Sample(
                         leadership.leading() || otherLeader(info) != null,
                         info.getCurrentTerm(),
                         machine.getLastAppliedTermIndex().getTerm(),
@@ -122,7 +122,7 @@ final class Status {
 
     StatusResponse response(long watches) {
         // The applied index and the state hash come from one state, because operators compare the pair between members.
-        KeyspaceFigures figures = holder.with(Keyspace::figures);
+        KeyspaceFigures stats = holder.with(Keyspace::figures);
         ReplicaInfo info = info();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()
@@ -135,12 +135,12 @@ final class Status {
                 .setRole(info.role())
                 .setLeader(info.leader() == null ? "" : info.leader())
                 .setGroupId(groupId.toString())
-                .setLog(log(info, figures.appliedIndex()))
+                .setLog(log(info, stats.appliedIndex()))
                 .setWatches(watches)
                 .setUptimeSeconds((System.nanoTime() - startedAt) / 1_000_000_000L)
                 .addAllProblems(problems(info))
                 .addAllProblems(disk.problems());
-        return holder.with(keyspace -> response.setStorage(storage(keyspace, figures))
+        return holder.with(keyspace -> response.setStorage(storage(keyspace, stats))
                 .addAllProblems(clockProblems(keyspace.wallTimeMs(), System.currentTimeMillis()))
                 .setLeases(keyspace.leases().size())
                 .build());
@@ -148,7 +148,7 @@ final class Status {
 
     private LogFigures log(ReplicaInfo info, long appliedIndex) {
         RaftLog log = raft.division().getRaftLog();
-        LogFigures.Builder figures = LogFigures.newBuilder()
+        LogFigures.Builder stats = LogFigures.newBuilder()
                 .setCommittedIndex(info.committedIndex())
                 .setAppliedIndex(appliedIndex)
                 .setFirstIndex(log.getStartIndex())
@@ -157,21 +157,21 @@ final class Status {
                 .setSnapshotIndex(-1);
         SnapshotStore.Snapshot snapshot = snapshots.latest();
         if (snapshot != null) {
-            figures.setSnapshotIndex(snapshot.position().getIndex())
+            stats.setSnapshotIndex(snapshot.position().getIndex())
                     .setSnapshotBytes(snapshot.bytes())
                     .setSnapshotAtMs(snapshot.takenAtMs());
         }
-        return figures.build();
+        return stats.build();
     }
 
-    private StorageFigures storage(Keyspace keyspace, KeyspaceFigures figures) {
+    private StorageFigures storage(Keyspace keyspace, KeyspaceFigures stats) {
         return StorageFigures.newBuilder()
-                .setDbSizeBytes(figures.diskBytes())
-                .setLiveBytes(figures.liveBytes())
-                .setEstimatedKeys(figures.estimatedKeys())
+                .setDbSizeBytes(stats.diskBytes())
+                .setLiveBytes(stats.liveBytes())
+                .setEstimatedKeys(stats.estimatedKeys())
                 .setCompactRevision(keyspace.compactRevision())
-                .setPhysicallyCompactedRevision(figures.physicallyCompactedRevision())
-                .setStateHash(figures.stateHash())
+                .setPhysicallyCompactedRevision(stats.physicallyCompactedRevision())
+                .setStateHash(stats.stateHash())
                 .setFreeBytes(disk.freeBytes())
                 .setFull(disk.isShort())
                 .build();

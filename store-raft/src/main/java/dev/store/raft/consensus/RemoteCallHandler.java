@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
  * after it has applied the write ({@code ReadYourWrites}). So this class sends the new commit index at once, instead of
  * with the next entry or heartbeat.
  */
-final class ServedMembers implements MemberCalls {
+final class RemoteCallHandler implements MemberCalls {
     private final MemberCalls local;
     private final Runnable commitWanted;
 
-    ServedMembers(MemberCalls local, Runnable commitWanted) {
+    RemoteCallHandler(MemberCalls local, Runnable commitWanted) {
         this.local = local;
         this.commitWanted = commitWanted;
     }

@@ -6,8 +6,8 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 
 /** A stub member whose calls all fail. */
-public final class Unreachable {
-    private Unreachable() {}
+public final class UnreachableMember {
+    private UnreachableMember() {}
 
     public static MemberCalls member(StoreException error) {
         return (MemberCalls) Proxy.newProxyInstance(

@@ -20,18 +20,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link EntryUnderWay}. */
-class EntryUnderWayTest {
+/** Tests {@link CrashLoopGuard}. */
+class CrashLoopGuardTest {
     private static final LogBatch DEADLY = batch("deadly", 1_002);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> warnings = new ArrayList<>();
 
     @Test
-    void anEntryThatEndedTheProcessIsNamedWhenItIsAppliedAgain() {
-        String name = EntryUnderWay.name(new LogPosition(1, 2), DEADLY);
+    void anEntryThatCrashedTheProcessIsNamedWhenItIsAppliedAgain() {
+        String name = CrashLoopGuard.name(new LogPosition(1, 2), DEADLY);
         assertThat(name).isEqualTo("2@1002");
         for (int start = 0; start < 3; start++) {
             assertThatThrownBy(() -> replay(guard(""))).isInstanceOf(OutOfMemoryError.class);
@@ -43,9 +43,9 @@ class EntryUnderWayTest {
     }
 
     @Test
-    void membersThatStepOverAnEntryGoOnWithTheSameState() {
+    void membersThatSkipAnEntryContinueWithTheSameState() {
         StoredKeyspace first = replay(guard("2@1002"));
-        StoredKeyspace second = replay(new EntryUnderWay(folder.resolve("other"), "2@1002", warnings::add));
+        StoredKeyspace second = replay(new CrashLoopGuard(directory.resolve("other"), "2@1002", warnings::add));
 
         assertThat(first.revision()).isEqualTo(2);
         assertThat(first.applied().index()).isEqualTo(3);
@@ -64,14 +64,14 @@ class EntryUnderWayTest {
         assertThatThrownBy(() -> replay(guard("2@1003"))).isInstanceOf(OutOfMemoryError.class);
     }
 
-    private EntryUnderWay guard(String steppedOver) {
-        return new EntryUnderWay(folder.resolve("applying"), steppedOver, warnings::add);
+    private CrashLoopGuard guard(String steppedOver) {
+        return new CrashLoopGuard(directory.resolve("applying"), steppedOver, warnings::add);
     }
 
     private static StoredKeyspace replay(EntryGuard guard) {
         StoredKeyspace keyspace = StoredKeyspace.open(
                 new MemoryStore(),
-                new StoredKeyspace.Observers(new Mortal(), LeaseObserver.NONE, Runnable::run, failure -> {}, guard));
+                new StoredKeyspace.Observers(new CrashingListener(), LeaseObserver.NONE, Runnable::run, failure -> {}, guard));
         keyspace.apply(new LogPosition(1, 1), batch("a", 1_001));
         keyspace.apply(new LogPosition(1, 2), DEADLY);
         keyspace.apply(new LogPosition(1, 3), batch("b", 1_003));
@@ -88,7 +88,7 @@ class EntryUnderWayTest {
     }
 
     /** Simulates a process that runs out of memory on one key. */
-    private record Mortal() implements AppliedListener {
+    private record CrashingListener() implements AppliedListener {
         @Override
         public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
             if (revisions.stream()

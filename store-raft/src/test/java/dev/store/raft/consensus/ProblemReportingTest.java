@@ -17,20 +17,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member reports what is wrong, and what to do about it. */
 @Timeout(90)
-class TroubleTest {
+class ProblemReportingTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** The wiped member and a member that missed the write would form a majority that does not have it. */
     @Test
-    void anEmptiedMemberElectsNobodyAndItIsSaidWhoIsMissing() throws IOException {
-        try (Cluster cluster = Cluster.start(folder, 3)) {
+    void aWipedMemberDoesNotVoteAndTheMissingVotersAreReported() throws IOException {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.put("n1", "k", "v");
             cluster.stop("n1");
-            cluster.putSurely("n2", "k", "acknowledged by n2 and n3");
+            cluster.putWithRetries("n2", "k", "acknowledged by n2 and n3");
             cluster.stop("n2");
             cluster.stop("n3");
-            Folders.delete(folder.resolve("n3"));
+            Folders.delete(directory.resolve("n3"));
 
             cluster.restart("n1");
             cluster.start(cluster.address("n3"), cluster.all());
@@ -46,7 +46,7 @@ class TroubleTest {
 
     @Test
     void aNodeThatWaitsToBeAddedSaysHowThatIsDone() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.start(cluster.address("n2"), List.of());
 
             awaitProblem(cluster, "n2", "store member add n2 --client client-of-n2:1 --raft 127.0.0.1:");
@@ -54,13 +54,13 @@ class TroubleTest {
     }
 
     @Test
-    void aDamagedFileOfTheLogIsNamedWithThePlaceAndTheWayOut() throws IOException {
+    void aDamagedSegmentIsReportedWithItsOffsetAndTheFix() throws IOException {
         Path damaged;
-        try (Cluster cluster = Cluster.start(folder, 1, Cluster::tiny)) {
+        try (Cluster cluster = Cluster.start(directory, 1, Cluster::tiny)) {
             for (int i = 0; i < 30; i++) {
                 cluster.put("n1", "k" + i, "x".repeat(1_000));
             }
-            Path log = folder.resolve("n1/raft/" + cluster.groupId + "/current");
+            Path log = directory.resolve("n1/raft/" + cluster.groupId + "/current");
             cluster.stop("n1");
             try (Stream<Path> files = Files.list(log)) {
                 damaged = files.filter(file -> file.getFileName().toString().matches("log_\\d+-\\d+"))

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Regression test for a deadlock of Ratis when a member shuts down. */
 @Timeout(60)
-class StoppingTest {
+class ShutdownDeadlockTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Joining that thread while holding the lock may deadlock, because the thread takes the same lock. */
     @Test
-    void theThreadThatEvictsSegmentsIsEndedWithoutTheLockOfTheLog() {
-        try (Cluster cluster = Cluster.start(folder, 1)) {
-            cluster.putSurely("n1", "k", "v");
+    void theEvictionThreadIsStoppedWithoutHoldingTheLogLock() {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
+            cluster.putWithRetries("n1", "k", "v");
             RaftServer.Division division = cluster.replica("n1").core().raft().division();
             Thread evicts = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> thread.getName().startsWith(division.getMemberId() + "-cacheEviction"))
@@ -36,7 +36,7 @@ class StoppingTest {
             stopped.join();
 
             cluster.restart("n1");
-            cluster.putSurely("n1", "other", "w");
+            cluster.putWithRetries("n1", "other", "w");
             assertThat(cluster.read("n1", "k")).isEqualTo("v");
         }
     }
