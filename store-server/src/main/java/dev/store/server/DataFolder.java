@@ -1,7 +1,7 @@
 package dev.store.server;
 
 import dev.store.api.files.FileAccess;
-import dev.store.raft.consensus.folder.PrivateDirectory;
+import dev.store.raft.consensus.datadir.PrivateDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

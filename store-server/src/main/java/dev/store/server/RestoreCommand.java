@@ -1,7 +1,7 @@
 package dev.store.server;
 
 import dev.store.raft.ReplicaException;
-import dev.store.raft.consensus.folder.PrivateDirectory;
+import dev.store.raft.consensus.datadir.PrivateDirectory;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
 import dev.store.server.settings.ServerSettings;

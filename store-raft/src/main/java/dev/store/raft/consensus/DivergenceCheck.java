@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.folder.DataFolder;
+import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.Keyspace.IndexHash;
 import dev.store.raft.v1.StateHash;
@@ -54,7 +54,7 @@ final class DivergenceCheck {
                         .exceptionally(failure -> StateHashes.getDefaultInstance()))
                 .toList();
         if (responses.isEmpty()) {
-            core.disk().heard(voters.size(), 0);
+            core.disk().updateVoters(voters.size(), 0);
             return;
         }
         if (!inFlight.compareAndSet(false, true)) {
@@ -69,7 +69,7 @@ final class DivergenceCheck {
                         long full = others.stream()
                                 .filter(StateHashes::getDiskShort)
                                 .count();
-                        core.disk().heard(voters.size(), full);
+                        core.disk().updateVoters(voters.size(), full);
                         compare(others, voters.size());
                     }
                 });
@@ -84,9 +84,9 @@ final class DivergenceCheck {
                 + Long.toHexString(difference.ours()) + ", " + difference.voters() + " of " + voters + " voters have "
                 + Long.toHexString(difference.theirs());
         try {
-            DataFolder.markDiverged(core.options().dataDirectory(), details);
+            DataDirectory.markDiverged(core.options().dataDirectory(), details);
         } catch (IOException e) {
-            LOG.error("cannot write the marker file {}", DataFolder.DIVERGED, e);
+            LOG.error("cannot write the marker file {}", DataDirectory.DIVERGED, e);
         }
         core.fatal(
                 "the state of member \"" + core.options().self().name() + "\" differs from the others': " + details

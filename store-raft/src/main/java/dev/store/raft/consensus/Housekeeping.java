@@ -51,7 +51,7 @@ final class Housekeeping {
         every(500, mark::look);
         every(3_000, divergence::check);
         every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
-        every(1_000, core.disk()::look);
+        every(1_000, core.disk()::check);
         every(1_000, core.status()::measure);
         every(2_000, new ArrivingSnapshots(core.options().dataDirectory(), System::nanoTime)::look);
     }

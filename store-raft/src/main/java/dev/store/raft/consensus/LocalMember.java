@@ -6,7 +6,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberTerm;
-import dev.store.raft.consensus.folder.DiskSpace;
+import dev.store.raft.consensus.datadir.DiskSpace;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.membership.Voters;
@@ -95,7 +95,7 @@ final class LocalMember implements MemberCalls {
     @Override
     public CompletableFuture<CommandResult> propose(Command command) {
         try {
-            disk.requireRoom(command);
+            disk.requireSpace(command);
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -224,7 +224,7 @@ final class LocalMember implements MemberCalls {
     @Override
     public CompletableFuture<StateHashes> stateHashes() {
         StateHashes.Builder hashes =
-                StateHashes.newBuilder().setLevel(FeatureLevel.NEWEST).setDiskShort(disk.isShort());
+                StateHashes.newBuilder().setLevel(FeatureLevel.NEWEST).setDiskShort(disk.isNearlyFull());
         try {
             for (Keyspace.IndexHash known : holder.with(Keyspace::recentHashes)) {
                 hashes.addHashes(StateHash.newBuilder().setIndex(known.index()).setHash(known.hash()));

@@ -249,7 +249,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public boolean isDiskFull() {
-        return core.disk().isShort();
+        return core.disk().isNearlyFull();
     }
 
     @Override

@@ -3,8 +3,8 @@ package dev.store.raft.consensus;
 import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.DiskSpace;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.DiskSpace;
 import dev.store.raft.consensus.leadership.Leader;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Leadership;
@@ -55,7 +55,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
 
     private final ReplicaOptions options;
     private final ReplicaDependencies parts;
-    private final DataFolder dataDirectory;
+    private final DataDirectory dataDirectory;
     private final ReplicaThreads threads;
 
     private final Leadership leadership = new Leadership(this);
@@ -88,7 +88,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final AtomicBoolean handedOver = new AtomicBoolean();
 
     static ReplicaCore start(ReplicaOptions options, ReplicaDependencies parts) {
-        DataFolder dataDirectory = DataFolder.open(options, parts.clock());
+        DataDirectory dataDirectory = DataDirectory.open(options, parts.clock());
         ReplicaCore core = null;
         try {
             StartChecks.requireFreePort(options.location().raftListen());
@@ -104,7 +104,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         }
     }
 
-    private ReplicaCore(ReplicaOptions options, ReplicaDependencies parts, DataFolder dataDirectory) throws IOException {
+    private ReplicaCore(ReplicaOptions options, ReplicaDependencies parts, DataDirectory dataDirectory) throws IOException {
         this.options = options;
         this.parts = parts;
         this.dataDirectory = dataDirectory;
@@ -122,7 +122,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         LiveFolders live = new LiveFolders(
                 options.dataDirectory(), directory -> parts.keyspaces().open(directory, watches.listener(), parts.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
-        Path raftDirectory = DataFolder.raftFolder(options.dataDirectory());
+        Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
         this.raft = new RaftPort(options, raftDirectory, appenders, machine, parts.members());
         Duration electionMax = options.timings().electionMax();
         Voters voters = new Voters(raft::division, raft.endpoints());

@@ -7,10 +7,10 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.StorageFigures;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.DiskSpace;
-import dev.store.raft.consensus.folder.Folders;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
+import dev.store.raft.consensus.datadir.DiskSpace;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.OwnMembership;
 import dev.store.raft.consensus.read.AppliedIndex;
@@ -66,7 +66,7 @@ final class ReplicaStatus {
         this.machine = parts.machine();
         this.snapshots = parts.snapshots();
         this.disk = parts.disk();
-        this.logDirectory = DataFolder.logFolder(options);
+        this.logDirectory = DataDirectory.logDirectory(options);
     }
 
     /** The components that the status is read from. */
@@ -81,7 +81,7 @@ final class ReplicaStatus {
 
     /** Measures the size of the log. Disk access may hang, so status requests use the last measurement. */
     void measure() {
-        logBytes = Folders.bytes(logDirectory);
+        logBytes = Directories.bytes(logDirectory);
     }
 
     /** Checks and returns whether this member keeps up; called several times a second, by one thread. */
@@ -173,7 +173,7 @@ final class ReplicaStatus {
                 .setPhysicallyCompactedRevision(stats.physicallyCompactedRevision())
                 .setStateHash(stats.stateHash())
                 .setFreeBytes(disk.freeBytes())
-                .setFull(disk.isShort())
+                .setFull(disk.isNearlyFull())
                 .build();
     }
 

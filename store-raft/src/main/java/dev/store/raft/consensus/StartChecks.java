@@ -3,7 +3,7 @@ package dev.store.raft.consensus;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
+import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.log.LogEnd;
 import dev.store.raft.consensus.log.LogTailRepair;
@@ -40,7 +40,7 @@ final class StartChecks {
             return explained;
         }
         String name = options.self().name();
-        String damage = LogDamage.find(DataFolder.logFolder(options), name);
+        String damage = LogDamage.find(DataDirectory.logDirectory(options), name);
         String message = "member \"" + name + "\" cannot start: "
                 + (damage == null ? ReplicaException.describe(failure) : damage);
         return damage != null || showsDamage(failure)
@@ -59,7 +59,7 @@ final class StartChecks {
 
     /** Repairs the log and finds the snapshots, before Ratis reads either. */
     static void openFiles(ReplicaOptions options, SnapshotStore snapshots) throws IOException {
-        Path log = DataFolder.logFolder(options);
+        Path log = DataDirectory.logDirectory(options);
         long lastInOpenFile = LogTailRepair.repair(log, options.self().name());
         snapshots.open();
         SnapshotStore.Snapshot newest = snapshots.latest();

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.folder.DataFolder;
+import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.transport.FounderGate;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,7 +64,7 @@ final class Supervisor {
             return null;
         }
         try {
-            DataFolder.knowByName(core.options().dataDirectory());
+            DataDirectory.useNameAsRaftId(core.options().dataDirectory());
         } catch (IOException e) {
             return "cannot write to the data directory: " + e;
         }

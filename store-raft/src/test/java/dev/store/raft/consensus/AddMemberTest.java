@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.v1.CommandResult;
@@ -43,7 +43,7 @@ class AddMemberTest {
             String asked = cluster.leader();
             cluster.put(asked, "k", "v");
             cluster.stop(again);
-            Folders.delete(directory.resolve(again));
+            Directories.delete(directory.resolve(again));
             change(
                     cluster,
                     asked,

@@ -3,7 +3,7 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ class EmptyStartTest {
             }
 
             cluster.stop("n3");
-            Folders.delete(directory.resolve("n3"));
+            Directories.delete(directory.resolve("n3"));
             cluster.start(founders.get(2), founders);
 
             assertThat(id(cluster, "n3")).startsWith("n3~");
@@ -62,7 +62,7 @@ class EmptyStartTest {
 
     private void loseDiskWhileAllAreDown(Cluster cluster, String value) throws IOException {
         List.of("n1", "n2", "n3").forEach(cluster::stop);
-        Folders.delete(directory.resolve("n3"));
+        Directories.delete(directory.resolve("n3"));
         cluster.start(cluster.address("n3"), cluster.all());
 
         cluster.restart("n1");
@@ -87,7 +87,7 @@ class EmptyStartTest {
             List.of("n1", "n2", "n3").forEach(cluster::stop);
             cluster.restart("n1");
             for (String lost : List.of("n2", "n3")) {
-                Folders.delete(directory.resolve(lost));
+                Directories.delete(directory.resolve(lost));
                 cluster.start(cluster.address(lost), cluster.all());
                 assertThat(id(cluster, lost)).startsWith(lost + "~");
             }
@@ -100,7 +100,7 @@ class EmptyStartTest {
         try (Cluster cluster = Cluster.start(directory, 2)) {
             cluster.putWithRetries("n1", "k", "v");
             List.of("n1", "n2").forEach(cluster::stop);
-            Folders.delete(directory.resolve("n2"));
+            Directories.delete(directory.resolve("n2"));
             cluster.restart("n1");
             cluster.start(cluster.address("n2"), cluster.all());
 

@@ -3,7 +3,7 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;

@@ -10,7 +10,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.MemberRole;
 import dev.store.raft.ReplicaInfo;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.leadership.Quorum;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.MembershipChange;
@@ -36,7 +36,7 @@ class MembershipTest {
             cluster.put(asked, "k", "v");
             cluster.putUntilPurged(asked, 5);
             cluster.stop(lost);
-            Folders.delete(directory.resolve(lost));
+            Directories.delete(directory.resolve(lost));
 
             change(cluster, asked, MembershipChange.newBuilder().setRemove(lost).build());
             cluster.start(cluster.address(lost), List.of());
@@ -88,7 +88,7 @@ class MembershipTest {
 
     private void losesItsDisk(Cluster cluster, String lost, String leader) throws IOException {
         cluster.stop(lost);
-        Folders.delete(directory.resolve(lost));
+        Directories.delete(directory.resolve(lost));
         cluster.start(cluster.address(lost), List.of());
 
         String id = cluster.replica(lost).core().raft().self().toString();

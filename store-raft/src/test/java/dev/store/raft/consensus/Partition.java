@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.raft.ReplicaException;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class ProblemReportingTest {
             cluster.putWithRetries("n2", "k", "acknowledged by n2 and n3");
             cluster.stop("n2");
             cluster.stop("n3");
-            Folders.delete(directory.resolve("n3"));
+            Directories.delete(directory.resolve("n3"));
 
             cluster.restart("n1");
             cluster.start(cluster.address("n3"), cluster.all());

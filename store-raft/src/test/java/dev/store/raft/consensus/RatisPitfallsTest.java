@@ -11,8 +11,8 @@ import dev.store.api.v1.Put;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.log.LogRecords;
 import dev.store.raft.consensus.log.UnappliedEntries;
 import dev.store.raft.consensus.proposal.Proposer;
@@ -140,7 +140,7 @@ class RatisPitfallsTest {
             cluster.put(leader, "k", "v");
 
             // Simulates a failed disk: the next log segment cannot be created.
-            Path log = DataFolder.raftFolder(directory.resolve(sick));
+            Path log = DataDirectory.raftDirectory(directory.resolve(sick));
             Files.move(log, log.resolveSibling("gone"));
             String value = "x".repeat(2_000);
             for (int i = 0; i < 40; i++) {
@@ -335,7 +335,7 @@ class RatisPitfallsTest {
             tearOff(openLog(cluster, member));
             // Simulates an immediate kill: nothing was flushed, and no commit index was recorded.
             Path data = directory.resolve(member);
-            Folders.delete(data.resolve("db"));
+            Directories.delete(data.resolve("db"));
             Files.deleteIfExists(data.resolve("COMMITTED"));
 
             // From the eleventh failure on, Ratis' appender sleeps after each one, and by then a heartbeat is due.
@@ -409,7 +409,7 @@ class RatisPitfallsTest {
             assertThat(frame).isNotNull();
             Files.write(log, Arrays.copyOf(content, at));
             Path data = directory.resolve(member);
-            Folders.delete(data.resolve("db"));
+            Directories.delete(data.resolve("db"));
             Files.deleteIfExists(data.resolve("COMMITTED"));
 
             cluster.restart(member);
@@ -466,10 +466,10 @@ class RatisPitfallsTest {
     }
 
     private static Path openLog(Cluster cluster, String member) throws IOException {
-        Path logs = DataFolder.raftFolder(cluster.directory.resolve(member))
+        Path logs = DataDirectory.raftDirectory(cluster.directory.resolve(member))
                 .resolve(cluster.groupId.toString())
                 .resolve("current");
-        List<Path> open = Folders.list(logs).stream()
+        List<Path> open = Directories.list(logs).stream()
                 .filter(path -> path.getFileName().toString().startsWith("log_inprogress_"))
                 .toList();
         assertThat(open).hasSize(1);

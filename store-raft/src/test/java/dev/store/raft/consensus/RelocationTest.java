@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.api.error.StoreException;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaInfo.MemberAddress;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.MoveChange;

@@ -7,7 +7,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.MemberRole;
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.leadership.Quorum;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
@@ -35,7 +35,7 @@ class ReplacementTest {
             cluster.put(leader, "k", "v");
             cluster.putUntilPurged(leader, 5);
             cluster.stop(lost);
-            Folders.delete(directory.resolve(lost));
+            Directories.delete(directory.resolve(lost));
             cluster.putWithRetries(leader, "k", "w");
             // Ratis counts a node as caught up once it has the last configuration entry, which each new leader appends.
             cluster.transferLeadership(leader, third);

@@ -10,8 +10,8 @@ import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.log.CommitIndexNote;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -140,7 +140,7 @@ class SnapshotTest {
             cluster.putUntilPurged("n1", 0);
             cluster.put("n1", "k", "v");
             cluster.stop("n1");
-            Folders.delete(directory.resolve("n1/db"));
+            Directories.delete(directory.resolve("n1/db"));
 
             cluster.restart("n1");
 
@@ -176,9 +176,9 @@ class SnapshotTest {
             cluster.put("n1", "k", "w");
             cluster.node("n1").parts().keyspace().flush();
             cluster.stop("n1");
-            Folders.delete(DataFolder.raftFolder(directory.resolve("n1")));
+            Directories.delete(DataDirectory.raftDirectory(directory.resolve("n1")));
             Path snapshots = directory.resolve("n1/snapshots");
-            Folders.delete(snapshots);
+            Directories.delete(snapshots);
             Files.createDirectories(snapshots.resolve("1_0"));
             Files.writeString(snapshots.resolve("1_0").resolve("COMPLETE"), "0\n");
             Files.writeString(snapshots.resolve("1_0").resolve("state"), "");
@@ -201,7 +201,7 @@ class SnapshotTest {
             Cluster.await("the commit index marker", () -> CommitIndexNote.read(data) >= committed);
             cluster.stop(member);
             // The state of a member that was killed before any flush.
-            Folders.delete(data.resolve("db"));
+            Directories.delete(data.resolve("db"));
             for (Path open : logs(data)) {
                 Files.write(open, new byte[4096]);
             }
@@ -214,7 +214,7 @@ class SnapshotTest {
     }
 
     private static List<Path> logs(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(DataFolder.raftFolder(data))) {
+        try (Stream<Path> files = Files.walk(DataDirectory.raftDirectory(data))) {
             return files.filter(path -> path.getFileName().toString().startsWith("log_"))
                     .toList();
         }

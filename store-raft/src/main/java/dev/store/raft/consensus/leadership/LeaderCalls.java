@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberCalls;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.leadership;
 
 import dev.store.raft.FollowerStatus;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class LogDamage {
     /** Describes where the closed segments are damaged, and what to do; null if they are intact. */
     public static @Nullable String find(Path logFolder, String member) {
         try {
-            List<Path> files = Folders.list(logFolder).stream()
+            List<Path> files = Directories.list(logFolder).stream()
                     .filter(file ->
                             CLOSED.matcher(file.getFileName().toString()).matches())
                     .sorted(Comparator.comparingLong(LogDamage::first))

@@ -2,8 +2,8 @@ package dev.store.raft.consensus.log;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -28,7 +28,7 @@ public final class LogEnd {
     public static void requireCommitted(ReplicaOptions options, long lastInOpenFile, long snapshotIndex)
             throws IOException {
         long reached = Math.max(lastInOpenFile, snapshotIndex);
-        for (Path file : Folders.list(DataFolder.logFolder(options))) {
+        for (Path file : Directories.list(DataDirectory.logDirectory(options))) {
             Matcher closed = CLOSED_FILE.matcher(file.getFileName().toString());
             if (closed.matches()) {
                 reached = Math.max(reached, Long.parseLong(closed.group(1)));

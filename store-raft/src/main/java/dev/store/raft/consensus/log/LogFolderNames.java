@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -24,13 +24,13 @@ final class LogFolderNames {
     void force() throws IOException {
         long changed = folder.toFile().lastModified();
         if (changed != forced || Math.abs(System.currentTimeMillis() - changed) < SAME_STAMP_MILLIS) {
-            Folders.syncOne(folder);
+            Directories.syncOne(folder);
             forced = changed;
         }
     }
 
     /** Syncs the directory regardless of its modification time. Any thread may call this. */
     void forceAlways() throws IOException {
-        Folders.syncOne(folder);
+        Directories.syncOne(folder);
     }
 }

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ public final class LogRetention {
 
     private List<Closed> closedUpTo(long snapshotIndex) throws IOException {
         List<Closed> files = new ArrayList<>();
-        for (Path file : Folders.list(logFolder)) {
+        for (Path file : Directories.list(logFolder)) {
             Matcher name = CLOSED_FILE.matcher(file.getFileName().toString());
             if (name.matches() && Long.parseLong(name.group(2)) <= snapshotIndex) {
                 files.add(new Closed(

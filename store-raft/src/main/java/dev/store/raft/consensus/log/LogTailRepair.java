@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.log;
 
 import dev.store.raft.ReplicaException;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -38,12 +38,12 @@ public final class LogTailRepair {
      */
     public static long repair(Path logFolder, String member) throws IOException {
         long last = -1;
-        for (Path file : Folders.list(logFolder)) {
+        for (Path file : Directories.list(logFolder)) {
             if (file.getFileName().toString().startsWith(OPEN_PREFIX)) {
                 last = repairFile(file, member);
                 // A killed process may have written entries without syncing them. Ratis counts all that it loads as
                 // synced.
-                Folders.syncOne(file);
+                Directories.syncOne(file);
             }
         }
         return last;
@@ -62,10 +62,10 @@ public final class LogTailRepair {
         if (last < 0 || last >= snapshotIndex) {
             return;
         }
-        for (Path file : Folders.list(logFolder)) {
+        for (Path file : Directories.list(logFolder)) {
             if (file.getFileName().toString().startsWith(OPEN_PREFIX)) {
                 Files.move(file, Quarantine.covered(file, last));
-                Folders.syncOne(logFolder);
+                Directories.syncOne(logFolder);
                 LOG.warn(
                         "{}: ends at log index {}, and is covered by the snapshot at {}; moved aside",
                         file,
@@ -157,7 +157,7 @@ public final class LogTailRepair {
         }
         Path folder = file.getParent();
         if (folder != null) {
-            Folders.syncOne(folder);
+            Directories.syncOne(folder);
         }
     }
 

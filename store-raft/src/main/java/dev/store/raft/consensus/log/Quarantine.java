@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ public final class Quarantine {
 
     /** Deletes all but the newest {@value #KEPT} quarantine files. */
     public static void deleteOld(Path logFolder) throws IOException {
-        List<Path> newestFirst = Folders.list(logFolder).stream()
+        List<Path> newestFirst = Directories.list(logFolder).stream()
                 .filter(Quarantine::isOne)
                 .sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified())
                         .reversed())

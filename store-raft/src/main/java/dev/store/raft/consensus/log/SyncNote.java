@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -74,7 +74,7 @@ final class SyncNote {
                 open.force(false);
             }
             if (isNew) {
-                Folders.syncOne(logFolder);
+                Directories.syncOne(logFolder);
             }
             noted = range;
         } catch (IOException e) {

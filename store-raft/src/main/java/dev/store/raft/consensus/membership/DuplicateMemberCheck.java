@@ -3,7 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberTerm;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.transport.KnownEndpoints;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -5,9 +5,9 @@ import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.Folders;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.membership.FounderRules.Verdict;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.transport.FounderGate;
@@ -65,8 +65,8 @@ public final class EmptyStart {
     public void beforeRatis(boolean hasSnapshot) throws IOException {
         if (options.initialMembers().size() < 2
                 || hasSnapshot
-                || !RaftIds.isName(DataFolder.raftId(options.dataDirectory()))
-                || Folders.list(DataFolder.logFolder(options)).stream()
+                || !RaftIds.isName(DataDirectory.raftId(options.dataDirectory()))
+                || Directories.list(DataDirectory.logDirectory(options)).stream()
                         .anyMatch(file -> file.getFileName().toString().startsWith("log_"))) {
             return;
         }
@@ -121,7 +121,7 @@ public final class EmptyStart {
     }
 
     private void becomeReplacement() throws IOException {
-        DataFolder.assignFreshId(options.dataDirectory());
+        DataDirectory.assignFreshId(options.dataDirectory());
         LOG.warn(
                 "data directory {} is empty, but the cluster already exists: joining as a replacement for member {}. If this is"
                         + " unexpected, check that node.data is correct and mounted",

@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.membership;
 
 import dev.store.raft.FollowerStatus;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.Appenders;
 import java.util.Collection;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.MemberClients;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 

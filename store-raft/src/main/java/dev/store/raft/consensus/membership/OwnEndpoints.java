@@ -1,8 +1,8 @@
 package dev.store.raft.consensus.membership;
 
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.transport.Endpoints;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +45,7 @@ record OwnEndpoints(Endpoints set, Endpoints listed) {
 
     void write(Path dataFolder) throws IOException {
         String text = String.join("\n", set.raft(), set.client(), listed.raft(), listed.client()) + "\n";
-        Folders.writeAtomically(dataFolder.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        Directories.writeAtomically(dataFolder.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -54,7 +54,7 @@ record OwnEndpoints(Endpoints set, Endpoints listed) {
      */
     static Map<String, Endpoints> listed(ReplicaOptions options) {
         RaftConfigurationProto configuration;
-        try (InputStream in = Files.newInputStream(DataFolder.logFolder(options).resolve(CONFIGURATION))) {
+        try (InputStream in = Files.newInputStream(DataDirectory.logDirectory(options).resolve(CONFIGURATION))) {
             configuration = LogEntryProto.parseFrom(in).getConfigurationEntry();
         } catch (IOException e) {
             return Map.of();

@@ -4,7 +4,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FollowerStatus;
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
 import java.util.ArrayList;
 import java.util.Comparator;

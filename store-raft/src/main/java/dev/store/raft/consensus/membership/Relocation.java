@@ -6,7 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.transport.Endpoints;
 import dev.store.raft.consensus.transport.KnownEndpoints;

@@ -6,8 +6,8 @@ import dev.store.raft.NamedThreads;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.internals.RatisInternals;
 import dev.store.raft.consensus.leadership.ElectionTimeouts;
 import dev.store.raft.consensus.log.CacheEviction;
@@ -79,7 +79,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
             throws IOException {
         this.endpoints = new KnownEndpoints(others);
         this.groupId = RaftGroupId.valueOf(options.groupId());
-        this.self = RaftPeerId.valueOf(DataFolder.raftId(options.dataDirectory()));
+        this.self = RaftPeerId.valueOf(DataDirectory.raftId(options.dataDirectory()));
         // A joining node starts as the only learner of a private configuration, so it never starts an election. It
         // learns the real members from the leader's log. With Ratis' empty group it would be a follower, start an
         // election when it loses the leader, and be ordered to shut down.

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.replication;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.log.LogNeeds;
 import dev.store.raft.consensus.snapshot.PartBuffers;
 import dev.store.raft.consensus.snapshot.SnapshotParts;
@@ -83,7 +83,7 @@ class SnapshotAppender extends WakefulAppender {
     @Override
     public void run() throws IOException {
         // This leader's vote for itself must be durable before any member follows it.
-        Folders.syncOne(
+        Directories.syncOne(
                 getServer().getRaftStorage().getStorageDir().getCurrentDir().toPath());
         try (LogNeeds.Entry needs = persistent.logNeeds().add(this::firstWanted)) {
             runWhileStaged();

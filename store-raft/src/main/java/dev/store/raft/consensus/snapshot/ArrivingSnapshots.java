@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -43,9 +43,9 @@ public final class ArrivingSnapshots {
         Map<Path, Seen> found = new HashMap<>();
         boolean grown = false;
         try {
-            for (Path entry : Folders.list(folder)) {
+            for (Path entry : Directories.list(folder)) {
                 if (entry.getFileName().toString().startsWith(PREFIX)) {
-                    long bytes = Folders.bytes(entry);
+                    long bytes = Directories.bytes(entry);
                     Seen before = seen.get(entry);
                     if (before != null && before.bytes() == bytes) {
                         found.put(entry, before);
@@ -58,7 +58,7 @@ public final class ArrivingSnapshots {
             long patience = grown ? 0 : PATIENCE_NANOS;
             for (Map.Entry<Path, Seen> entry : Map.copyOf(found).entrySet()) {
                 if (now - entry.getValue().atNanos() > patience) {
-                    Folders.delete(entry.getKey());
+                    Directories.delete(entry.getKey());
                     found.remove(entry.getKey());
                     LOG.info(
                             "snapshot transfer from another member was interrupted after {} bytes: deleted {}",

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ final class InstalledFiles {
     /** Whether every file in the directory has a digest file and matches it. */
     static boolean intact(Path folder) throws IOException {
         int checked = 0;
-        for (Path file : Folders.files(folder)) {
+        for (Path file : Directories.files(folder)) {
             if (!SnapshotFiles.isState(file)) {
                 continue;
             }

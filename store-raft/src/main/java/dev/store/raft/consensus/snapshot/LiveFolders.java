@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.keyspace.Keyspace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ public final class LiveFolders {
         /** Deletes the directory of a closed keyspace. If that fails, the next start deletes it. */
         public void discard() {
             try {
-                Folders.delete(folder);
+                Directories.delete(folder);
             } catch (IOException e) {
                 LOG.warn("cannot delete the directory {} of the replaced state: {}", folder, e.toString());
             }
@@ -47,13 +47,13 @@ public final class LiveFolders {
      */
     public Live open(SnapshotStore.@Nullable Snapshot snapshot) throws IOException {
         Files.createDirectories(folder);
-        List<Path> found = Folders.list(folder).stream()
+        List<Path> found = Directories.list(folder).stream()
                 .filter(path -> number(path) >= 0)
                 .sorted(Comparator.comparingLong(LiveFolders::number))
                 .toList();
-        for (Path entry : Folders.list(folder)) {
+        for (Path entry : Directories.list(folder)) {
             if (number(entry) < 0 || !entry.equals(found.get(found.size() - 1))) {
-                Folders.delete(entry);
+                Directories.delete(entry);
             }
         }
         if (found.isEmpty()) {
@@ -80,18 +80,18 @@ public final class LiveFolders {
 
     /** Creates and opens a new keyspace from a snapshot. */
     public Live openFrom(SnapshotStore.Snapshot snapshot) throws IOException {
-        long last = Folders.list(folder).stream()
+        long last = Directories.list(folder).stream()
                 .mapToLong(LiveFolders::number)
                 .max()
                 .orElse(0);
         Path target = folder.resolve(PREFIX + (Math.max(0, last) + 1));
         Path partial = folder.resolve(target.getFileName() + PARTIAL);
-        Folders.delete(partial);
+        Directories.delete(partial);
         Files.createDirectories(partial);
         SnapshotFiles.copyState(snapshot.folder(), partial);
-        Folders.sync(partial);
+        Directories.sync(partial);
         Files.move(partial, target);
-        Folders.syncOne(folder);
+        Directories.syncOne(folder);
         return openAt(target);
     }
 

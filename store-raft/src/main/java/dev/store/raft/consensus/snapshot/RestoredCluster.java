@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.keyspace.ClusterIncarnation;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.v1.Incarnation;
@@ -51,7 +51,7 @@ public final class RestoredCluster {
     /** Writes the marker file into the data directory of a founding member. */
     static void mark(Path dataFolder) throws IOException {
         String text = "made from a backup; the first leader raises the revision\n";
-        Folders.writeAtomically(dataFolder.resolve(MARK), text.getBytes(StandardCharsets.UTF_8));
+        Directories.writeAtomically(dataFolder.resolve(MARK), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ final class SnapshotFiles {
      * other files are copied, so that neither side modifies a file that the other reads.
      */
     static void copyState(Path from, Path to) throws IOException {
-        for (Path file : Folders.files(from)) {
+        for (Path file : Directories.files(from)) {
             if (!isState(file)) {
                 continue;
             }

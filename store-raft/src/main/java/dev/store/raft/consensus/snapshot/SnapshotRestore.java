@@ -1,9 +1,9 @@
 package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
-import dev.store.raft.consensus.folder.DataFolder;
-import dev.store.raft.consensus.folder.Folders;
-import dev.store.raft.consensus.folder.PrivateDirectory;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.Directories;
+import dev.store.raft.consensus.datadir.PrivateDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ public final class SnapshotRestore {
     private static void deleteContents(Path folder, Exception failure) {
         try {
             for (Path entry : PrivateDirectory.contents(folder)) {
-                Folders.delete(entry);
+                Directories.delete(entry);
             }
         } catch (IOException e) {
             failure.addSuppressed(e);
@@ -101,12 +101,12 @@ public final class SnapshotRestore {
             }
             extract(zip, content, target);
         }
-        Folders.sync(snapshot);
-        Folders.writeAtomically(
+        Directories.sync(snapshot);
+        Directories.writeAtomically(
                 snapshot.resolve(SnapshotFiles.COMPLETE),
                 (manifest.revision() + "\n").getBytes(StandardCharsets.US_ASCII));
         RestoredCluster.mark(folder);
-        DataFolder.write(folder, new DataFolder.Identity(DataFolder.FORMAT, member, groupId, clock.millis()));
+        DataDirectory.write(folder, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
         return new Restored(manifest.index(), manifest.revision(), manifest.groupId());
     }
 

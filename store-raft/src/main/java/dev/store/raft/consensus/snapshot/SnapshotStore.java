@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,13 +64,13 @@ public final class SnapshotStore implements StateMachineStorage {
 
     /** Creates the directories, deletes incomplete work, and finds the latest snapshot. */
     public void open() throws IOException {
-        for (Path entry : Folders.list(parent(folder))) {
+        for (Path entry : Directories.list(parent(folder))) {
             // Left by Ratis if the process died while it replaced the directory.
             if (entry.getFileName().toString().startsWith(folder.getFileName() + ".tmp")) {
-                Folders.delete(entry);
+                Directories.delete(entry);
             }
         }
-        Folders.delete(work);
+        Directories.delete(work);
         Files.createDirectories(work);
         Files.createDirectories(folder);
         adoptInstalled();
@@ -92,14 +92,14 @@ public final class SnapshotStore implements StateMachineStorage {
         synchronized (changing) {
             handedOver = false;
         }
-        for (Path entry : Folders.list(folder)) {
+        for (Path entry : Directories.list(folder)) {
             if (!NAME.matcher(entry.getFileName().toString()).matches()) {
                 continue;
             }
             if (!Files.exists(entry.resolve(SnapshotFiles.COMPLETE))) {
                 if (!InstalledFiles.intact(entry)) {
                     LOG.warn("snapshot {}: incomplete, deleted", entry);
-                    Folders.delete(entry);
+                    Directories.delete(entry);
                     continue;
                 }
                 complete(entry, UNKNOWN_REVISION);
@@ -113,7 +113,7 @@ public final class SnapshotStore implements StateMachineStorage {
      */
     public Path newCheckpointFolder(TermIndex position) throws IOException {
         Path target = work.resolve("checkpoint-" + position.getTerm() + "_" + position.getIndex());
-        Folders.delete(target);
+        Directories.delete(target);
         return target;
     }
 
@@ -126,13 +126,13 @@ public final class SnapshotStore implements StateMachineStorage {
         complete(checkpoint, revision);
         synchronized (changing) {
             if (handedOver) {
-                Folders.delete(checkpoint);
+                Directories.delete(checkpoint);
                 return false;
             }
             Path target = folder.resolve(position.getTerm() + "_" + position.getIndex());
-            Folders.delete(target);
+            Directories.delete(target);
             Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
-            Folders.syncOne(folder);
+            Directories.syncOne(folder);
             refresh();
             return true;
         }
@@ -166,8 +166,8 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     private static void complete(Path snapshot, long revision) throws IOException {
-        Folders.sync(snapshot);
-        Folders.writeAtomically(
+        Directories.sync(snapshot);
+        Directories.writeAtomically(
                 snapshot.resolve(SnapshotFiles.COMPLETE), (revision + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
@@ -179,7 +179,7 @@ public final class SnapshotStore implements StateMachineStorage {
     /** The complete snapshots, latest first. */
     private List<Snapshot> all() throws IOException {
         List<Snapshot> all = new ArrayList<>();
-        for (Path entry : Folders.list(folder)) {
+        for (Path entry : Directories.list(folder)) {
             Matcher name = NAME.matcher(entry.getFileName().toString());
             if (name.matches() && Files.exists(entry.resolve(SnapshotFiles.COMPLETE))) {
                 all.add(read(entry, TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))));
@@ -192,7 +192,7 @@ public final class SnapshotStore implements StateMachineStorage {
     private static Snapshot read(Path entry, TermIndex position) throws IOException {
         List<FileInfo> files = new ArrayList<>();
         long bytes = 0;
-        for (Path file : Folders.files(entry)) {
+        for (Path file : Directories.files(entry)) {
             if (SnapshotFiles.isState(file)) {
                 FileInfo info = new FileInfo(file, null);
                 files.add(info);
@@ -230,7 +230,7 @@ public final class SnapshotStore implements StateMachineStorage {
         List<Snapshot> all = all();
         for (Snapshot old : all.subList(Math.min(KEPT, all.size()), all.size())) {
             if (!pins.holds(old.position())) {
-                Folders.delete(old.folder());
+                Directories.delete(old.folder());
             }
         }
     }

@@ -5,7 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.keyspace.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,7 +96,7 @@ public final class SnapshotWriter {
         Path linked = options.dataDirectory().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
         try (SnapshotPins.Pin pin = snapshots.pins().pin(snapshot.position())) {
             // Use private hard links, because a newer snapshot may replace this one meanwhile.
-            Folders.delete(linked);
+            Directories.delete(linked);
             Files.createDirectories(linked);
             SnapshotFiles.copyState(snapshot.folder(), linked);
             SnapshotManifest manifest = manifest(snapshot, linked);
@@ -112,7 +112,7 @@ public final class SnapshotWriter {
 
     private SnapshotManifest manifest(SnapshotStore.Snapshot snapshot, Path state) throws IOException {
         List<SnapshotManifest.Content> contents = new ArrayList<>();
-        for (Path path : Folders.files(state)) {
+        for (Path path : Directories.files(state)) {
             try (InputStream in = Files.newInputStream(path)) {
                 String name = state.relativize(path).toString().replace('\\', '/');
                 contents.add(new SnapshotManifest.Content(name, Files.size(path), SnapshotManifest.sha256(in)));
@@ -141,12 +141,12 @@ public final class SnapshotWriter {
                 zip.closeEntry();
             }
         }
-        Folders.syncOne(file);
+        Directories.syncOne(file);
     }
 
     private static void deleteQuietly(Path folder) {
         try {
-            Folders.delete(folder);
+            Directories.delete(folder);
         } catch (IOException e) {
             // The next start deletes it.
             return;

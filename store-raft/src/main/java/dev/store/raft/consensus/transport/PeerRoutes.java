@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.transport;
 
 import dev.store.raft.NamedThreads;
-import dev.store.raft.consensus.folder.RaftIds;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.internals.RatisInternals;
 import java.io.Closeable;
 import java.io.IOException;

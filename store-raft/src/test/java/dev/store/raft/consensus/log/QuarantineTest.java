@@ -2,7 +2,7 @@ package dev.store.raft.consensus.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class QuarantineTest {
         assertThat(kept).exists();
         assertThat(log).exists();
         assertThat(closed).exists();
-        assertThat(Folders.list(folder)).hasSize(Quarantine.KEPT + 2);
+        assertThat(Directories.list(folder)).hasSize(Quarantine.KEPT + 2);
     }
 
     @Test

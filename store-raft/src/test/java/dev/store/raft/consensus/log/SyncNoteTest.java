@@ -2,7 +2,7 @@ package dev.store.raft.consensus.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class SyncNoteTest {
     @Test
     void aNoteThatIsTornSaysNothing() throws IOException {
         new SyncNote(folder).before(10, 20);
-        Path file = Folders.list(folder).get(0);
+        Path file = Directories.list(folder).get(0);
         String whole = Files.readString(file);
 
         Files.writeString(file, whole.replace("10 20", "10 29"));

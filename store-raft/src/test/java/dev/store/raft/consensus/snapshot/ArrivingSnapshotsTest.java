@@ -2,7 +2,7 @@ package dev.store.raft.consensus.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,12 +48,12 @@ class ArrivingSnapshotsTest {
         receive("snapshot-a", 10);
         receive("snapshot-b", 10);
         look();
-        assertThat(Folders.list(work)).hasSize(2);
+        assertThat(Directories.list(work)).hasSize(2);
 
         receive("snapshot-b", 10);
         look();
 
-        assertThat(Folders.list(work)).containsExactly(work.resolve("snapshot-b"));
+        assertThat(Directories.list(work)).containsExactly(work.resolve("snapshot-b"));
     }
 
     @Test
@@ -79,12 +79,12 @@ class ArrivingSnapshotsTest {
         receive("snapshot-a", 10);
         look();
 
-        assertThat(Folders.list(work)).hasSize(3);
+        assertThat(Directories.list(work)).hasSize(3);
     }
 
     @Test
     void aFolderThatIsNotThereHoldsNothing() throws IOException {
-        Folders.delete(work);
+        Directories.delete(work);
 
         look();
 

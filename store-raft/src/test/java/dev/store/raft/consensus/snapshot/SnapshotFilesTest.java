@@ -2,7 +2,7 @@ package dev.store.raft.consensus.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class SnapshotFilesTest {
 
             assertThat(target.resolve("000001.sst")).hasContent("table");
         } finally {
-            Folders.delete(target);
+            Directories.delete(target);
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.folder.Folders;
+import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,14 +114,14 @@ class SnapshotStoreTest {
             Path replaced = data.resolve("snapshots.tmp" + index);
             Files.move(data.resolve("snapshots"), replaced);
             Files.move(received, data.resolve("snapshots"));
-            Folders.delete(replaced);
+            Directories.delete(replaced);
         } catch (IOException e) {
             throw new IllegalStateException("snapshot " + index + " could not be installed", e);
         }
     }
 
     private List<String> kept() throws IOException {
-        return Folders.list(data.resolve("snapshots")).stream()
+        return Directories.list(data.resolve("snapshots")).stream()
                 .map(path -> path.getFileName().toString())
                 .toList();
     }

@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -32,13 +32,13 @@ public final class DiskSpace {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
-    private final Path folder;
+    private final Path directory;
     private final Probe probe;
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean refusing;
     private volatile boolean majorityAtRisk;
     /** The last level that was logged. Used only by the checking thread. */
-    private Level said = Level.ENOUGH;
+    private Level loggedLevel = Level.ENOUGH;
 
     private enum Level {
         ENOUGH,
@@ -51,17 +51,17 @@ public final class DiskSpace {
         long freeBytes() throws IOException;
     }
 
-    public DiskSpace(Path folder) {
-        this(folder, () -> Files.getFileStore(folder).getUsableSpace());
+    public DiskSpace(Path directory) {
+        this(directory, () -> Files.getFileStore(directory).getUsableSpace());
     }
 
-    public DiskSpace(Path folder, Probe probe) {
-        this.folder = folder;
+    public DiskSpace(Path directory, Probe probe) {
+        this.directory = directory;
         this.probe = probe;
     }
 
     /** Checks the free space. One thread calls this about once a second. */
-    public void look() {
+    public void check() {
         long free;
         try {
             free = probe.freeBytes();
@@ -73,10 +73,10 @@ public final class DiskSpace {
         // Hysteresis: the next compaction may use up the space that the last one freed.
         refusing = free < (refusing ? SHORT_BYTES + SHORT_BYTES / 4 : SHORT_BYTES);
         Level level = refusing ? Level.SHORT : free < LOW_BYTES ? Level.LOW : Level.ENOUGH;
-        if (level != said && (level.compareTo(said) > 0 || free > LOW_BYTES + LOW_BYTES / 4)) {
-            said = level;
+        if (level != loggedLevel && (level.compareTo(loggedLevel) > 0 || free > LOW_BYTES + LOW_BYTES / 4)) {
+            loggedLevel = level;
             if (level == Level.ENOUGH) {
-                LOG.info("disk: {} MiB free for {}", free >> 20, folder);
+                LOG.info("disk: {} MiB free for {}", free >> 20, directory);
             } else {
                 LOG.warn("{}", problem(free));
             }
@@ -95,14 +95,14 @@ public final class DiskSpace {
     }
 
     private String problem(long free) {
-        return "disk: " + (free >> 20) + " MiB free for " + folder + " (expected: at least " + (LOW_BYTES >> 20)
+        return "disk: " + (free >> 20) + " MiB free for " + directory + " (expected: at least " + (LOW_BYTES >> 20)
                 + " MiB)"
                 + (refusing ? "; writes that add data are rejected until space is freed" : "")
                 + ": enlarge the disk, or delete keys and then run `store compact REVISION --physical`";
     }
 
     /** Whether this member has too little space to accept new data. */
-    public boolean isShort() {
+    public boolean isNearlyFull() {
         return refusing;
     }
 
@@ -110,14 +110,14 @@ public final class DiskSpace {
      * Records how many other voters last reported a nearly full disk. They may soon shut down, and the quorum may be
      * lost with them.
      */
-    public void heard(int voters, long othersShort) {
+    public void updateVoters(int voters, long othersShort) {
         long left = voters - othersShort - (refusing ? 1 : 0);
         majorityAtRisk = othersShort > 0 && 2 * left <= voters;
     }
 
     /** Throws {@link ErrorCode#NO_SPACE} if a command adds data and there is too little space. */
-    public void requireRoom(Command command) {
-        if ((refusing || majorityAtRisk) && needsRoom(command)) {
+    public void requireSpace(Command command) {
+        if ((refusing || majorityAtRisk) && needsSpace(command)) {
             String whose = refusing ? "disk of the leader: " + (freeBytes >> 20) + " MiB free" : "disks: nearly full";
             throw new StoreException(
                     ErrorCode.NO_SPACE,
@@ -126,7 +126,7 @@ public final class DiskSpace {
         }
     }
 
-    private static boolean needsRoom(Command command) {
+    private static boolean needsSpace(Command command) {
         if (command.getArea() == Area.AREA_RECORDS && command.getSerializedSize() <= SMALL_RECORD_BYTES) {
             return false;
         }

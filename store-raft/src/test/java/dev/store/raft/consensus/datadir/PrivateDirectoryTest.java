@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,11 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@link PrivateDirectory}. */
 class PrivateDirectoryTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void newDirectoryIsForItsOwnerOnly() throws IOException {
-        Path data = folder.resolve("a/data");
+        Path data = directory.resolve("a/data");
 
         PrivateDirectory.prepare(data);
 
@@ -26,23 +26,23 @@ class PrivateDirectoryTest {
 
     @Test
     void newVolumeIsRestricted() throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.createDirectory(folder.resolve("lost+found"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createDirectory(directory.resolve("lost+found"));
 
-        PrivateDirectory.prepare(folder);
+        PrivateDirectory.prepare(directory);
 
-        assertThat(mode(folder)).isEqualTo("rwx------");
+        assertThat(mode(directory)).isEqualTo("rwx------");
     }
 
     @Test
     void directoryWithDataKeepsItsModeAndGetsAWarning() throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-x---"));
-        Files.createFile(folder.resolve("IDENTITY"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+        Files.createFile(directory.resolve("IDENTITY"));
 
-        PrivateDirectory.prepare(folder);
+        PrivateDirectory.prepare(directory);
 
-        assertThat(mode(folder)).isEqualTo("rwxr-x---");
-        assertThat(PrivateDirectory.exposure(folder).orElseThrow()).contains("rwxr-x---", "chmod 700 " + folder);
+        assertThat(mode(directory)).isEqualTo("rwxr-x---");
+        assertThat(PrivateDirectory.exposure(directory).orElseThrow()).contains("rwxr-x---", "chmod 700 " + directory);
     }
 
     private static String mode(Path path) throws IOException {

@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.ratis.protocol.RaftPeerId;

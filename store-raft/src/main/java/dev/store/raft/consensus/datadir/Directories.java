@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Operations on whole directories, including durable writes and syncs. */
-public final class Folders {
-    private Folders() {}
+public final class Directories {
+    private Directories() {}
 
     /** Deletes a directory recursively. Does nothing if it does not exist. */
-    public static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    public static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Files.delete(file);
@@ -42,8 +42,8 @@ public final class Folders {
     }
 
     /** All files under a directory, sorted by path. */
-    public static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> walk = Files.walk(folder)) {
+    public static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> walk = Files.walk(directory)) {
             return walk.filter(Files::isRegularFile).sorted().toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -51,20 +51,20 @@ public final class Folders {
     }
 
     /** The direct entries of a directory, sorted by name; empty if it does not exist. */
-    public static List<Path> list(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    public static List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> entries = Files.list(folder)) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.sorted().toList();
         }
     }
 
     /** The total size of the files under a directory. Files that are deleted meanwhile are not counted. */
-    public static long bytes(Path folder) {
+    public static long bytes(Path directory) {
         long sum = 0;
         try {
-            for (Path file : files(folder)) {
+            for (Path file : files(directory)) {
                 sum += file.toFile().length();
             }
         } catch (IOException e) {
@@ -79,20 +79,20 @@ public final class Folders {
      * fsync waits for the disk even if there is nothing to write. A snapshot of some gigabytes has hundreds of SST
      * files, and no entry is applied while they are synced.
      */
-    public static void sync(Path folder) throws IOException {
-        for (Path path : unforced(folder)) {
+    public static void sync(Path directory) throws IOException {
+        for (Path path : unsynced(directory)) {
             syncOne(path);
         }
-        Path parent = folder.getParent();
+        Path parent = directory.getParent();
         if (parent != null) {
             syncOne(parent);
         }
     }
 
     /** The paths under a directory that need a sync: all directories, and the files with no other hard link. */
-    static List<Path> unforced(Path folder) throws IOException {
+    static List<Path> unsynced(Path directory) throws IOException {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> walk = Files.walk(folder)) {
+        try (Stream<Path> walk = Files.walk(directory)) {
             for (Path path : (Iterable<Path>) walk::iterator) {
                 if (Files.isDirectory(path) || (Integer) Files.getAttribute(path, "unix:nlink") == 1) {
                     found.add(path);

@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -25,7 +25,7 @@ class DiskSpaceTest {
     private final DiskSpace space = new DiskSpace(Path.of("data"), () -> free);
 
     @Test
-    void saysEarlyThatRoomRunsOutAndGoesOnStoring() {
+    void warnsEarlyAboutLowSpaceAndStillAcceptsWrites() {
         look(DiskSpace.LOW_BYTES);
         assertThat(space.problems()).isEmpty();
 
@@ -35,15 +35,15 @@ class DiskSpaceTest {
                 .singleElement()
                 .asString()
                 .contains("1023 MiB free", "expected: at least 1024 MiB");
-        assertThatCode(() -> space.requireRoom(PUT)).doesNotThrowAnyException();
+        assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
     }
 
     @Test
-    void storesNothingMoreBeforeTheDiskIsFull() {
+    void rejectsPutsBeforeTheDiskIsFull() {
         look(DiskSpace.SHORT_BYTES - 1);
 
         for (Command command : new Command[] {PUT, txn(put()), record(5_000)}) {
-            assertThatThrownBy(() -> space.requireRoom(command))
+            assertThatThrownBy(() -> space.requireSpace(command))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE))
                     .hasMessageContaining("255 MiB free (expected: at least 256 MiB");
@@ -52,7 +52,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void whatMakesRoomOrKeepsLocksAliveIsAlwaysTaken() {
+    void writesThatFreeSpaceOrKeepLocksAliveAreAlwaysAccepted() {
         look(0);
 
         Command delete =
@@ -60,40 +60,40 @@ class DiskSpaceTest {
         TxnOp deletion =
                 TxnOp.newBuilder().setDelete(Delete.getDefaultInstance()).build();
         assertThatCode(() -> {
-                    space.requireRoom(delete);
-                    space.requireRoom(txn(deletion));
-                    space.requireRoom(record(100));
+                    space.requireSpace(delete);
+                    space.requireSpace(txn(deletion));
+                    space.requireSpace(record(100));
                 })
                 .doesNotThrowAnyException();
     }
 
     @Test
-    void storesAgainOnceThereIsClearlyRoom() {
+    void acceptsPutsAgainOnceThereIsClearlyEnoughSpace() {
         look(DiskSpace.SHORT_BYTES - 1);
         look(DiskSpace.SHORT_BYTES + 1);
-        assertThatThrownBy(() -> space.requireRoom(PUT)).isInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> space.requireSpace(PUT)).isInstanceOf(StoreException.class);
 
         look(2 * DiskSpace.SHORT_BYTES);
 
-        assertThatCode(() -> space.requireRoom(PUT)).doesNotThrowAnyException();
+        assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
     }
 
     @Test
-    void storesNothingMoreWhenAMajorityWouldFillUp() {
+    void rejectsPutsWhenAMajorityWouldFillUp() {
         look(DiskSpace.LOW_BYTES);
-        space.heard(3, 1);
-        assertThatCode(() -> space.requireRoom(PUT)).doesNotThrowAnyException();
+        space.updateVoters(3, 1);
+        assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
 
-        space.heard(3, 2);
+        space.updateVoters(3, 2);
 
-        assertThatThrownBy(() -> space.requireRoom(PUT)).hasMessageContaining("disks: nearly full");
-        space.heard(3, 0);
-        assertThatCode(() -> space.requireRoom(PUT)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> space.requireSpace(PUT)).hasMessageContaining("disks: nearly full");
+        space.updateVoters(3, 0);
+        assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
     }
 
     private void look(long bytes) {
         free = bytes;
-        space.look();
+        space.check();
     }
 
     private static TxnOp put() {

@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class PrivateDirectory {
 
     /** The entries of a directory, without those that every new volume has. */
     public static List<Path> contents(Path directory) throws IOException {
-        return Folders.list(directory).stream()
+        return Directories.list(directory).stream()
                 .filter(entry -> !VOLUME_ENTRIES.contains(entry.getFileName().toString()))
                 .toList();
     }

@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node that starts on another node's directory, or on an older copy of it, could vote twice in one term or lose
  * entries that it acknowledged. So a node refuses any directory that is not certainly its own.
  */
-public final class DataFolder implements AutoCloseable {
+public final class DataDirectory implements AutoCloseable {
     /** The format version of the directory's contents. */
     public static final int FORMAT = 1;
 
@@ -36,7 +36,7 @@ public final class DataFolder implements AutoCloseable {
     static final String LOCK = "LOCK";
     public static final String DIVERGED = "DIVERGED";
 
-    private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
     /** A process that is stopping releases its ports a moment before the lock. */
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(2);
@@ -45,7 +45,7 @@ public final class DataFolder implements AutoCloseable {
 
     private final FileChannel channel;
 
-    private DataFolder(FileChannel channel) {
+    private DataDirectory(FileChannel channel) {
         this.channel = channel;
     }
 
@@ -67,18 +67,18 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** Reads the Raft id of the member that owns an initialized directory. */
-    public static String raftId(Path folder) throws IOException {
-        return read(folder.resolve(IDENTITY)).raftId();
+    public static String raftId(Path directory) throws IOException {
+        return read(directory.resolve(IDENTITY)).raftId();
     }
 
     /** The storage directory of Ratis. */
-    public static Path raftFolder(Path dataFolder) {
-        return dataFolder.resolve("raft");
+    public static Path raftDirectory(Path dataDirectory) {
+        return dataDirectory.resolve("raft");
     }
 
     /** The directory that holds the log segments. */
-    public static Path logFolder(ReplicaOptions options) {
-        return raftFolder(options.dataDirectory())
+    public static Path logDirectory(ReplicaOptions options) {
+        return raftDirectory(options.dataDirectory())
                 .resolve(options.groupId().toString())
                 .resolve("current");
     }
@@ -88,30 +88,30 @@ public final class DataFolder implements AutoCloseable {
      *
      * @throws ReplicaException if this member may not use it
      */
-    public static DataFolder open(ReplicaOptions options, Clock clock) {
-        Path folder = options.dataDirectory();
+    public static DataDirectory open(ReplicaOptions options, Clock clock) {
+        Path directory = options.dataDirectory();
         try {
-            PrivateDirectory.prepare(folder);
-            FileChannel channel = lock(folder);
+            PrivateDirectory.prepare(directory);
+            FileChannel channel = lock(directory);
             try {
                 check(options, clock);
-                PrivateDirectory.exposure(folder).ifPresent(LOG::warn);
-                return new DataFolder(channel);
+                PrivateDirectory.exposure(directory).ifPresent(LOG::warn);
+                return new DataDirectory(channel);
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
             }
         } catch (IOException e) {
-            String message = "data directory " + folder + ": cannot be used: " + e;
+            String message = "data directory " + directory + ": cannot be used: " + e;
             throw e instanceof CharacterCodingException
                     ? new ReplicaException(message, e)
                     : ReplicaException.retryable(message, e);
         }
     }
 
-    private static FileChannel lock(Path folder) throws IOException {
+    private static FileChannel lock(Path directory) throws IOException {
         FileChannel channel =
-                FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = channel.tryLock();
@@ -125,60 +125,60 @@ public final class DataFolder implements AutoCloseable {
         }
         if (lock == null) {
             channel.close();
-            throw new ReplicaException("data directory " + folder
+            throw new ReplicaException("data directory " + directory
                     + ": in use by another process (expected: one node for each data directory)");
         }
         return channel;
     }
 
     private static void check(ReplicaOptions options, Clock clock) throws IOException {
-        Path folder = options.dataDirectory();
-        Path file = folder.resolve(IDENTITY);
+        Path directory = options.dataDirectory();
+        Path file = directory.resolve(IDENTITY);
         if (!Files.exists(file)) {
-            if (Files.exists(raftFolder(folder)) || Files.exists(folder.resolve("db"))) {
-                throw new ReplicaException("data directory " + folder + ": holds data but no file " + IDENTITY
+            if (Files.exists(raftDirectory(directory)) || Files.exists(directory.resolve("db"))) {
+                throw new ReplicaException("data directory " + directory + ": holds data but no file " + IDENTITY
                         + " (expected: an empty directory, or one created by this program)");
             }
             String name = options.self().name();
             boolean joins = options.initialMembers().isEmpty();
             write(
-                    folder,
+                    directory,
                     new Identity(FORMAT, name, options.groupId(), clock.millis(), joins ? RaftIds.fresh(name) : name));
-            LOG.info("data directory {}: initialized for member \"{}\"", folder.toAbsolutePath(), name);
+            LOG.info("data directory {}: initialized for member \"{}\"", directory.toAbsolutePath(), name);
             return;
         }
         Identity identity = read(file);
         if (identity.format() > FORMAT) {
-            throw new ReplicaException("data directory " + folder + ": format " + identity.format()
+            throw new ReplicaException("data directory " + directory + ": format " + identity.format()
                     + " (expected: at most " + FORMAT + "); it was written by a newer version, so start that version");
         }
         if (!identity.member().equals(options.self().name())) {
-            throw new ReplicaException("data directory " + folder + ": belongs to member \"" + identity.member()
+            throw new ReplicaException("data directory " + directory + ": belongs to member \"" + identity.member()
                     + "\" (expected: \"" + options.self().name() + "\")");
         }
         if (!identity.groupId().equals(options.groupId())) {
-            throw new ReplicaException("data directory " + folder + ": belongs to cluster " + identity.groupId()
+            throw new ReplicaException("data directory " + directory + ": belongs to cluster " + identity.groupId()
                     + " (expected: " + options.groupId() + ")");
         }
-        if (Files.exists(folder.resolve(DIVERGED))) {
-            throw new ReplicaException("data directory " + folder
+        if (Files.exists(directory.resolve(DIVERGED))) {
+            throw new ReplicaException("data directory " + directory
                     + ": its state differs from that of the other members ("
-                    + Files.readString(folder.resolve(DIVERGED)).strip() + "). Remove member \""
+                    + Files.readString(directory.resolve(DIVERGED)).strip() + "). Remove member \""
                     + options.self().name() + "\" from the cluster, empty the directory, and add the member again");
         }
     }
 
     /** Sets the Raft id of the directory's member to its name, as for founding members. */
-    public static void knowByName(Path folder) throws IOException {
-        Identity known = read(folder.resolve(IDENTITY));
-        write(folder, new Identity(known.format(), known.member(), known.groupId(), known.createdMs()));
+    public static void useNameAsRaftId(Path directory) throws IOException {
+        Identity known = read(directory.resolve(IDENTITY));
+        write(directory, new Identity(known.format(), known.member(), known.groupId(), known.createdMs()));
     }
 
     /** Gives a directory without a log a new id, so that it joins as a new member. */
-    public static void assignFreshId(Path folder) throws IOException {
-        Identity known = read(folder.resolve(IDENTITY));
+    public static void assignFreshId(Path directory) throws IOException {
+        Identity known = read(directory.resolve(IDENTITY));
         write(
-                folder,
+                directory,
                 new Identity(
                         known.format(),
                         known.member(),
@@ -187,8 +187,8 @@ public final class DataFolder implements AutoCloseable {
                         RaftIds.fresh(known.member())));
     }
 
-    public static void write(Path folder, Identity identity) throws IOException {
-        Folders.writeAtomically(folder.resolve(IDENTITY), identity.text().getBytes(StandardCharsets.UTF_8));
+    public static void write(Path directory, Identity identity) throws IOException {
+        Directories.writeAtomically(directory.resolve(IDENTITY), identity.text().getBytes(StandardCharsets.UTF_8));
     }
 
     private static Identity read(Path file) throws IOException {
@@ -223,8 +223,8 @@ public final class DataFolder implements AutoCloseable {
     /**
      * Records that the state has diverged from the other members', so that this member does not start with it again.
      */
-    public static void markDiverged(Path folder, String figures) throws IOException {
-        Folders.writeAtomically(folder.resolve(DIVERGED), (figures + "\n").getBytes(StandardCharsets.UTF_8));
+    public static void markDiverged(Path directory, String details) throws IOException {
+        Directories.writeAtomically(directory.resolve(DIVERGED), (details + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

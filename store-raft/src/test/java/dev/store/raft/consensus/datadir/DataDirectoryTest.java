@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.folder;
+package dev.store.raft.consensus.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,52 +15,52 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link DataFolder}. */
-class DataFolderTest {
+/** Tests {@link DataDirectory}. */
+class DataDirectoryTest {
     private static final UUID CLUSTER = UUID.randomUUID();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void folderIsTakenIntoUseAgainAndAgain() throws IOException {
+    void aDirectoryCanBeOpenedRepeatedly() throws IOException {
         open("n1", CLUSTER).close();
-        String identity = Files.readString(folder.resolve("IDENTITY"));
+        String identity = Files.readString(directory.resolve("IDENTITY"));
 
         open("n1", CLUSTER).close();
 
-        assertThat(Files.readString(folder.resolve("IDENTITY")))
+        assertThat(Files.readString(directory.resolve("IDENTITY")))
                 .isEqualTo(identity)
                 .contains("member=n1");
     }
 
     @Test
-    void eachFolderThatJoinsHasAnIdOfItsOwnAndKeepsIt() throws IOException {
+    void eachJoiningDirectoryGetsAUniqueIdAndKeepsIt() throws IOException {
         PeerAddress self = new PeerAddress("n4", "127.0.0.1:1", "127.0.0.1:2");
-        DataFolder.open(ReplicaOptions.of(self, CLUSTER, List.of(), folder.resolve("one")), Clock.systemUTC())
+        DataDirectory.open(ReplicaOptions.of(self, CLUSTER, List.of(), directory.resolve("one")), Clock.systemUTC())
                 .close();
-        DataFolder.open(ReplicaOptions.of(self, CLUSTER, List.of(), folder.resolve("other")), Clock.systemUTC())
+        DataDirectory.open(ReplicaOptions.of(self, CLUSTER, List.of(), directory.resolve("other")), Clock.systemUTC())
                 .close();
-        String id = DataFolder.raftId(folder.resolve("one"));
-        assertThat(id).startsWith("n4~").isNotEqualTo(DataFolder.raftId(folder.resolve("other")));
+        String id = DataDirectory.raftId(directory.resolve("one"));
+        assertThat(id).startsWith("n4~").isNotEqualTo(DataDirectory.raftId(directory.resolve("other")));
         assertThat(RaftIds.name(id)).isEqualTo("n4");
 
-        DataFolder.open(ReplicaOptions.of(self, CLUSTER, List.of(self), folder.resolve("one")), Clock.systemUTC())
+        DataDirectory.open(ReplicaOptions.of(self, CLUSTER, List.of(self), directory.resolve("one")), Clock.systemUTC())
                 .close();
-        assertThat(DataFolder.raftId(folder.resolve("one"))).isEqualTo(id);
+        assertThat(DataDirectory.raftId(directory.resolve("one"))).isEqualTo(id);
     }
 
     @Test
-    void aFirstMemberIsKnownByItsName() throws IOException {
+    void aFoundingMembersIdIsItsName() throws IOException {
         open("n1", CLUSTER).close();
 
-        assertThat(DataFolder.raftId(folder)).isEqualTo("n1");
-        assertThat(Files.readString(folder.resolve("IDENTITY"))).doesNotContain("raft_id");
+        assertThat(DataDirectory.raftId(directory)).isEqualTo("n1");
+        assertThat(Files.readString(directory.resolve("IDENTITY"))).doesNotContain("raft_id");
     }
 
     @Test
-    void folderInUseIsRefused() throws IOException {
-        try (DataFolder used = open("n1", CLUSTER)) {
+    void aDirectoryInUseIsRefused() throws IOException {
+        try (DataDirectory used = open("n1", CLUSTER)) {
             assertThat(used).isNotNull();
             refused("n1", CLUSTER, "in use by another process");
         }
@@ -68,7 +68,7 @@ class DataFolderTest {
     }
 
     @Test
-    void folderOfAnotherMemberOrClusterIsRefused() throws IOException {
+    void aDirectoryOfAnotherMemberOrClusterIsRefused() throws IOException {
         open("n1", CLUSTER).close();
 
         refused("n2", CLUSTER, "belongs to member \"n1\" (expected: \"n2\")");
@@ -77,23 +77,23 @@ class DataFolderTest {
     }
 
     @Test
-    void folderOfANewerFormatIsRefused() throws IOException {
-        DataFolder.write(folder, new DataFolder.Identity(DataFolder.FORMAT + 1, "n1", CLUSTER, 1));
+    void aDirectoryOfANewerFormatIsRefused() throws IOException {
+        DataDirectory.write(directory, new DataDirectory.Identity(DataDirectory.FORMAT + 1, "n1", CLUSTER, 1));
 
         refused("n1", CLUSTER, "format 2 (expected: at most 1)");
     }
 
     @Test
-    void folderWithDataButWithoutIdentityIsRefused() throws IOException {
-        Files.createDirectories(folder.resolve("raft"));
+    void aDirectoryWithDataButNoIdentityIsRefused() throws IOException {
+        Files.createDirectories(directory.resolve("raft"));
 
         refused("n1", CLUSTER, "holds data but no file IDENTITY");
     }
 
     @Test
-    void folderOfADivergedMemberIsRefused() throws IOException {
+    void aDirectoryOfADivergedMemberIsRefused() throws IOException {
         open("n1", CLUSTER).close();
-        DataFolder.markDiverged(folder, "at log index 7");
+        DataDirectory.markDiverged(directory, "at log index 7");
 
         refused("n1", CLUSTER, "at log index 7");
         refused("n1", CLUSTER, "add the member again");
@@ -101,7 +101,7 @@ class DataFolderTest {
 
     @Test
     void damagedIdentityIsRefused() throws IOException {
-        Files.writeString(folder.resolve("IDENTITY"), "format=1\nmember=n1\n");
+        Files.writeString(directory.resolve("IDENTITY"), "format=1\nmember=n1\n");
 
         refused("n1", CLUSTER, "it is damaged");
     }
@@ -112,8 +112,8 @@ class DataFolderTest {
                 .hasMessageContaining(message);
     }
 
-    private DataFolder open(String member, UUID cluster) {
+    private DataDirectory open(String member, UUID cluster) {
         PeerAddress self = new PeerAddress(member, "127.0.0.1:1", "127.0.0.1:2");
-        return DataFolder.open(ReplicaOptions.of(self, cluster, List.of(self), folder), Clock.systemUTC());
+        return DataDirectory.open(ReplicaOptions.of(self, cluster, List.of(self), directory), Clock.systemUTC());
     }
 }
