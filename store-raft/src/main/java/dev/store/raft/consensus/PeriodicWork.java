@@ -81,7 +81,7 @@ final class PeriodicWork {
 
     private long watchLeader() {
         try {
-            long quietMs = parts.failureDetector().look();
+            long quietMs = parts.failureDetector().check();
             watchFails = false;
             return Math.max(EVERY_MS, quietMs);
         } catch (RuntimeException | Error e) {

@@ -12,7 +12,7 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.WriteTraceListener;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.consensus.leadership.SharedKeepAlives;
+import dev.store.raft.consensus.leadership.KeepAliveBatcher;
 import dev.store.raft.consensus.read.LinearizableReads;
 import dev.store.raft.consensus.read.ReadYourWrites;
 import dev.store.raft.keyspace.ClusterIncarnation;
@@ -42,7 +42,7 @@ public final class RatisReplica implements Replica {
     private final ReplicaCore core;
     private volatile BiConsumer<Command, Failure> observedDenials = (command, denial) -> {};
     private final Duration timeout;
-    private final SharedKeepAlives keepAlives;
+    private final KeepAliveBatcher keepAlives;
     private final MemberCalls served;
     private final ReadYourWrites readYourWrites;
     private volatile Function<Command, @Nullable CompletableFuture<Void>> check = command -> null;
@@ -50,7 +50,7 @@ public final class RatisReplica implements Replica {
     private RatisReplica(ReplicaCore core, Duration timeout) {
         this.core = core;
         this.timeout = timeout;
-        this.keepAlives = new SharedKeepAlives(
+        this.keepAlives = new KeepAliveBatcher(
                 (namespace, leaseIds) -> core.leader().call(timeout, member -> member.keepAlive(namespace, leaseIds)),
                 core.timer(),
                 LinearizableReads.OVERTAKEN_AFTER);

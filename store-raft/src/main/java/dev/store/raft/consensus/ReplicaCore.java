@@ -5,8 +5,8 @@ import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.DiskSpace;
-import dev.store.raft.consensus.leadership.Leader;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
+import dev.store.raft.consensus.leadership.LeaderRouter;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.leadership.Quorum;
 import dev.store.raft.consensus.membership.EmptyStart;
@@ -77,7 +77,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final MembershipUpkeep upkeep;
     private final ReplicaStatus status;
     private final LocalMember local;
-    private final Leader leader;
+    private final LeaderRouter leader;
     private final LinearizableReads linearizableReads;
     private final Housekeeping housekeeping;
     private final LeaderFailureDetector failureDetector;
@@ -140,7 +140,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.status = new ReplicaStatus(options, parts.version(), statusParts);
         this.upkeep = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
         this.local = newLocalMember(voters);
-        this.leader = new Leader(raft::division, leadership, local, raft.endpoints(), timer);
+        this.leader = new LeaderRouter(raft::division, leadership, local, raft.endpoints(), timer);
         this.linearizableReads = new LinearizableReads(
                 () -> leader.callOnce(member -> member.readIndex(voters.own())),
                 applied,
@@ -306,7 +306,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return commitNotifier;
     }
 
-    Leader leader() {
+    LeaderRouter leader() {
         return leader;
     }
 

@@ -28,18 +28,18 @@ final class LeaderCalls {
     private static final Duration PAUSE = Duration.ofMillis(25);
 
     /** How often the current leader is checked while calls are in flight. */
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
     /**
      * A leader that has merely stepped down still responds to pending calls. After this long without a response, it is
      * considered hung.
      */
-    private static final Duration LAST_WORDS = Duration.ofMillis(500);
+    private static final Duration STEP_DOWN_GRACE = Duration.ofMillis(500);
 
     private final Supplier<@Nullable Target> leader;
     private final ScheduledExecutorService timer;
     /** The calls that are waiting for a remote member. */
-    private final Set<Call<?>> atOthers = ConcurrentHashMap.newKeySet();
+    private final Set<Call<?>> remoteCalls = ConcurrentHashMap.newKeySet();
     /** Whether a leader check is scheduled. */
     private final AtomicBoolean watched = new AtomicBoolean();
 
@@ -52,16 +52,16 @@ final class LeaderCalls {
     record Target(String name, MemberCalls calls, boolean local) {}
 
     /** Whether a call is safe to retry. */
-    enum Repeat {
+    enum RetrySafety {
         /** The call is idempotent: it reads, or renews leases. */
-        HARMLESS,
+        IDEMPOTENT,
         /**
          * The keyspace deduplicates the call, and returns the first result to the retry. Whether the first attempt was
          * applied may stay unknown.
          */
-        RECOGNISED,
+        DEDUPLICATED,
         /** A retry may apply the write twice. */
-        HARMFUL,
+        UNSAFE,
         /**
          * A retry may apply the change twice. The call keeps waiting for the member that received it, because the
          * change is slow and may itself move the leadership.
@@ -80,36 +80,36 @@ final class LeaderCalls {
     /**
      * Makes a call on the leader.
      *
-     * @param patience how long to wait for a leader; the call itself may take longer
+     * @param timeout how long to wait for a leader; the call itself may take longer
      */
     <T> CompletableFuture<T> call(
-            Duration patience, Repeat repeat, Function<MemberCalls, CompletableFuture<T>> request) {
-        Call<T> call = new Call<>(System.nanoTime() + patience.toNanos(), repeat, request);
+            Duration timeout, RetrySafety repeat, Function<MemberCalls, CompletableFuture<T>> request) {
+        Call<T> call = new Call<>(System.nanoTime() + timeout.toNanos(), repeat, request);
         call.attempt();
         return call.result;
     }
 
     private void watch(Call<?> call) {
-        atOthers.add(call);
-        lookSoon();
+        remoteCalls.add(call);
+        scheduleLeaderCheck();
     }
 
-    private void lookSoon() {
+    private void scheduleLeaderCheck() {
         if (!watched.get() && !timer.isShutdown() && watched.compareAndSet(false, true)) {
-            var unused = timer.schedule(this::look, LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(this::checkLeader, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     /** Checks whether the leader has changed since the pending calls were sent. */
-    private void look() {
+    private void checkLeader() {
         watched.set(false);
-        if (atOthers.isEmpty()) {
+        if (remoteCalls.isEmpty()) {
             return;
         }
-        lookSoon();
+        scheduleLeaderCheck();
         Target now = leader.get();
         if (now != null) {
-            atOthers.forEach(call -> call.see(now.name()));
+            remoteCalls.forEach(call -> call.onLeader(now.name()));
         }
     }
 
@@ -128,7 +128,7 @@ final class LeaderCalls {
 
     private final class Call<T> {
         private final long deadline;
-        private final Repeat repeat;
+        private final RetrySafety repeat;
         private final Function<MemberCalls, CompletableFuture<T>> request;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         /** The attempt whose failure decides the next step. The thread that clears this reference takes that step. */
@@ -136,7 +136,7 @@ final class LeaderCalls {
         /** Whether an abandoned attempt may have applied the write. */
         private volatile boolean maybeDone;
 
-        Call(long deadline, Repeat repeat, Function<MemberCalls, CompletableFuture<T>> request) {
+        Call(long deadline, RetrySafety repeat, Function<MemberCalls, CompletableFuture<T>> request) {
             this.deadline = deadline;
             this.repeat = repeat;
             this.request = request;
@@ -145,45 +145,45 @@ final class LeaderCalls {
         void attempt() {
             Target target = leader.get();
             if (target == null) {
-                goOn(new StoreException(ErrorCode.NO_LEADER, "no leader is known; nothing was proposed"));
+                retry(new StoreException(ErrorCode.NO_LEADER, "no leader is known; nothing was proposed"));
                 return;
             }
             Attempt attempt = new Attempt(target);
             current.set(attempt);
-            CompletableFuture<T> answer;
+            CompletableFuture<T> response;
             try {
-                answer = request.apply(target.calls());
+                response = request.apply(target.calls());
             } catch (RuntimeException e) {
                 fail(GrpcErrors.fromGrpc(e));
                 return;
             }
-            if (!target.local() && !answer.isDone()) {
+            if (!target.local() && !response.isDone()) {
                 watch(this);
             }
-            var unused = answer.whenComplete((value, failure) -> {
+            var unused = response.whenComplete((value, failure) -> {
                 if (failure == null) {
                     // A response is valid even if the call was meanwhile sent to another leader.
-                    atOthers.remove(this);
+                    remoteCalls.remove(this);
                     result.complete(value);
                 } else if (current.compareAndSet(attempt, null)) {
-                    atOthers.remove(this);
+                    remoteCalls.remove(this);
                     failed(attempt, GrpcErrors.fromGrpc(failure));
                 }
             });
         }
 
         /** Reacts to the current leader while this call is waiting. */
-        void see(String leaderNow) {
+        void onLeader(String leaderNow) {
             Attempt attempt = current.get();
             if (attempt == null || attempt.target.name().equals(leaderNow)) {
                 return;
             }
-            if (repeat == Repeat.AWAITED || (repeat == Repeat.HARMFUL && !silentForLong(attempt))) {
+            if (repeat == RetrySafety.AWAITED || (repeat == RetrySafety.UNSAFE && !graceExpired(attempt))) {
                 return;
             }
             if (current.compareAndSet(attempt, null)) {
-                atOthers.remove(this);
-                if (repeat == Repeat.HARMFUL) {
+                remoteCalls.remove(this);
+                if (repeat == RetrySafety.UNSAFE) {
                     result.completeExceptionally(new StoreException(
                             ErrorCode.OUTCOME_UNKNOWN,
                             "outcome unknown: member \"" + RaftIds.name(attempt.target.name())
@@ -191,37 +191,37 @@ final class LeaderCalls {
                                     + RaftIds.name(leaderNow)
                                     + "\" is the leader now"));
                 } else {
-                    maybeDone |= repeat == Repeat.RECOGNISED;
+                    maybeDone |= repeat == RetrySafety.DEDUPLICATED;
                     attempt();
                 }
             }
         }
 
-        private boolean silentForLong(Attempt attempt) {
+        private boolean graceExpired(Attempt attempt) {
             long now = System.nanoTime();
             if (!attempt.overtaken) {
                 attempt.overtaken = true;
                 attempt.overtakenAt = now;
             }
-            return now - attempt.overtakenAt >= LAST_WORDS.toNanos();
+            return now - attempt.overtakenAt >= STEP_DOWN_GRACE.toNanos();
         }
 
         private void failed(Attempt attempt, StoreException error) {
             boolean lost = error.code() == ErrorCode.OUTCOME_UNKNOWN
-                    && (repeat == Repeat.HARMLESS || repeat == Repeat.RECOGNISED)
+                    && (repeat == RetrySafety.IDEMPOTENT || repeat == RetrySafety.DEDUPLICATED)
                     // A partitioned leader will not soon learn of a new one, but its clients may.
                     && !attempt.target.local();
             if (lost) {
-                maybeDone |= repeat == Repeat.RECOGNISED;
+                maybeDone |= repeat == RetrySafety.DEDUPLICATED;
             }
             if (lost || error.code() == ErrorCode.NO_LEADER || error.code() == ErrorCode.UNREACHABLE) {
-                goOn(error);
+                retry(error);
             } else {
                 fail(error);
             }
         }
 
-        private void goOn(StoreException error) {
+        private void retry(StoreException error) {
             if (System.nanoTime() + PAUSE.toNanos() >= deadline || timer.isShutdown()) {
                 fail(
                         error.code() == ErrorCode.UNREACHABLE
@@ -234,11 +234,11 @@ final class LeaderCalls {
         }
 
         private void fail(StoreException error) {
-            boolean saysNothingOfBefore = error.code() == ErrorCode.NO_LEADER
+            boolean inconclusive = error.code() == ErrorCode.NO_LEADER
                     || error.code() == ErrorCode.OVERLOADED
                     || error.code() == ErrorCode.NOT_READY;
             result.completeExceptionally(
-                    maybeDone && saysNothingOfBefore
+                    maybeDone && inconclusive
                             ? new StoreException(
                                     ErrorCode.OUTCOME_UNKNOWN,
                                     "outcome unknown: a previous leader received the request and did not"

@@ -35,12 +35,12 @@ public final class LeaderFailureDetector {
      * The timeout for another member's follower status. A member that responds later counts as still in contact with
      * the leader.
      */
-    private static final long ANSWER_MS = 150;
+    private static final long RESPONSE_MS = 150;
 
     private final Observer observer;
     private final Predicate<String> refuses;
     private final long overdueMs;
-    private long givenUpTerm;
+    private long abandonedTerm;
     private final AtomicInteger campaigns = new AtomicInteger();
 
     /** The detector's access to this member and to the cluster. */
@@ -77,12 +77,12 @@ public final class LeaderFailureDetector {
      *
      * @return the milliseconds until a heartbeat can be overdue at the earliest; 0 if one is
      */
-    public long look() {
+    public long check() {
         FollowerStatus own = observer.own();
         if (!overdue(own)) {
             return own.leader().isEmpty() ? overdueMs : overdueMs - own.sinceHeartbeatMs();
         }
-        if (own.term() != givenUpTerm) {
+        if (own.term() != abandonedTerm) {
             campaignIfGone(own);
         }
         return 0;
@@ -103,7 +103,7 @@ public final class LeaderFailureDetector {
         if (!overdue(now) || !now.sameLeaderAs(own)) {
             return;
         }
-        givenUpTerm = own.term();
+        abandonedTerm = own.term();
         LOG.info(
                 "leader is down: member={} leader={} term={} silent={}ms (its port refuses connections);"
                         + " starting an election",
@@ -127,20 +127,20 @@ public final class LeaderFailureDetector {
 
     /** Returns this member and the other voters that have lost contact with the same leader. */
     private List<FollowerStatus> missing(FollowerStatus own, Quorum quorum) {
-        List<CompletableFuture<FollowerStatus>> answers = new ArrayList<>();
+        List<CompletableFuture<FollowerStatus>> responses = new ArrayList<>();
         for (String voter : quorum.all()) {
             if (!voter.equals(own.member()) && !voter.equals(own.leader())) {
                 // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC
                 // client.
-                answers.add(observer.following(voter)
+                responses.add(observer.following(voter)
                         .copy()
-                        .completeOnTimeout(own, ANSWER_MS, TimeUnit.MILLISECONDS)
+                        .completeOnTimeout(own, RESPONSE_MS, TimeUnit.MILLISECONDS)
                         .exceptionally(failure -> own));
             }
         }
         List<FollowerStatus> missing = new ArrayList<>(List.of(own));
-        for (CompletableFuture<FollowerStatus> answer : answers) {
-            FollowerStatus other = answer.join();
+        for (CompletableFuture<FollowerStatus> response : responses) {
+            FollowerStatus other = response.join();
             if (!other.member().equals(own.member()) && overdue(other) && other.sameLeaderAs(own)) {
                 missing.add(other);
             }

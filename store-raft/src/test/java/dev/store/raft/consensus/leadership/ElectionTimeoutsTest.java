@@ -27,7 +27,7 @@ class ElectionTimeoutsTest {
     }
 
     @Test
-    void whoWakesAMomentLateCampaignsAllTheSame() {
+    void aFollowerThatWakesSlightlyLateStillStartsAnElection() {
         assertThat(RaftServerConfigKeys.sleepDeviationThreshold(times.atStart(new RaftProperties()))
                         .toLong(TimeUnit.MILLISECONDS))
                 .isEqualTo(1_000);

@@ -8,7 +8,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.consensus.Cluster;
 import dev.store.raft.consensus.UnreachableMember;
-import dev.store.raft.consensus.leadership.LeaderCalls.Repeat;
+import dev.store.raft.consensus.leadership.LeaderCalls.RetrySafety;
 import dev.store.raft.consensus.leadership.LeaderCalls.Target;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,7 +29,7 @@ class LeaderCallsTest {
     private static final Duration IMPATIENT = Duration.ofMillis(100);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Map<MemberCalls, CompletableFuture<String>> answers =
+    private final Map<MemberCalls, CompletableFuture<String>> responses =
             Collections.synchronizedMap(new IdentityHashMap<>());
     private final Target first = member("first");
     private final Target second = member("second");
@@ -43,60 +43,60 @@ class LeaderCallsTest {
 
     @Test
     void aCallThatWaitsAtALeaderThatHangsIsMadeAtTheNextOne() {
-        CompletableFuture<String> call = call(PATIENT, Repeat.HARMLESS);
+        CompletableFuture<String> call = call(PATIENT, RetrySafety.IDEMPOTENT);
         leader = second;
-        answer(second).complete("renewed");
+        response(second).complete("renewed");
         assertThat(call.join()).isEqualTo("renewed");
     }
 
     @Test
-    void theOldLeadersAnswerCountsAlsoWhenTheNextOneWasAsked() {
-        CompletableFuture<String> call = call(PATIENT, Repeat.RECOGNISED);
+    void theOldLeadersResponseCountsEvenAfterARetryOnTheNextOne() {
+        CompletableFuture<String> call = call(PATIENT, RetrySafety.DEDUPLICATED);
         leader = second;
-        Cluster.await("the next leader is asked", () -> answers.get(second.calls()) != null);
-        answer(first).complete("done");
+        Cluster.await("the next leader is asked", () -> responses.get(second.calls()) != null);
+        response(first).complete("done");
         assertThat(call.join()).isEqualTo("done");
     }
 
     @Test
-    void aChangeThatCouldBeMadeTwiceIsNotRepeated() {
-        CompletableFuture<String> call = call(PATIENT, Repeat.HARMFUL);
+    void aWriteThatIsNotIdempotentIsNotRetried() {
+        CompletableFuture<String> call = call(PATIENT, RetrySafety.UNSAFE);
         leader = second;
         assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "\"first\" received the request as the leader");
-        assertThat(answers).doesNotContainKey(second.calls());
+        assertThat(responses).doesNotContainKey(second.calls());
     }
 
     @Test
-    void aTransferOfLeadershipIsAnsweredByWhoeverGaveItAway() {
-        CompletableFuture<String> transfer = call(PATIENT, Repeat.AWAITED);
-        CompletableFuture<String> other = call(PATIENT, Repeat.HARMFUL);
+    void aLeadershipTransferWaitsForTheOldLeadersResponse() {
+        CompletableFuture<String> transfer = call(PATIENT, RetrySafety.AWAITED);
+        CompletableFuture<String> other = call(PATIENT, RetrySafety.UNSAFE);
         leader = second;
         Cluster.await("the other call to fail", other::isDone);
         assertThat(transfer).isNotDone();
-        answer(first).complete("second");
+        response(first).complete("second");
         assertThat(transfer.join()).isEqualTo("second");
     }
 
     @Test
-    void theLastWordsOfADeposedLeaderAreHeard() {
-        CompletableFuture<String> call = call(PATIENT, Repeat.HARMFUL);
+    void aPromptResponseFromADeposedLeaderIsUsed() {
+        CompletableFuture<String> call = call(PATIENT, RetrySafety.UNSAFE);
         leader = second;
-        answer(first).completeExceptionally(new StoreException(ErrorCode.NO_LEADER, "nothing was proposed"));
-        answer(second).complete("done");
+        response(first).completeExceptionally(new StoreException(ErrorCode.NO_LEADER, "nothing was proposed"));
+        response(second).complete("done");
         assertThat(call.join()).isEqualTo("done");
     }
 
     @Test
-    void withoutALeaderNothingWasProposedAndThatIsSaidWhenThePatienceEnds() {
+    void withoutALeaderTheTimeoutReportsThatNothingWasProposed() {
         leader = null;
-        assertFails(call(IMPATIENT, Repeat.HARMFUL), ErrorCode.NO_LEADER, "nothing was proposed");
+        assertFails(call(IMPATIENT, RetrySafety.UNSAFE), ErrorCode.NO_LEADER, "nothing was proposed");
     }
 
     @Test
-    void whatALostLeaderMayHaveDoneIsNotDeniedLater() {
-        CompletableFuture<String> call = call(Duration.ofSeconds(1), Repeat.RECOGNISED);
+    void anUnknownOutcomeStaysUnknownAfterAFailedRetry() {
+        CompletableFuture<String> call = call(Duration.ofSeconds(1), RetrySafety.DEDUPLICATED);
         leader = null;
-        answer(first).completeExceptionally(new StoreException(ErrorCode.OUTCOME_UNKNOWN, "connection lost"));
+        response(first).completeExceptionally(new StoreException(ErrorCode.OUTCOME_UNKNOWN, "connection lost"));
         assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "a previous leader received the request");
     }
 
@@ -107,12 +107,12 @@ class LeaderCallsTest {
                 .hasMessageContaining(message);
     }
 
-    private CompletableFuture<String> call(Duration patience, Repeat repeat) {
-        return calls.call(patience, repeat, member -> answers.computeIfAbsent(member, m -> new CompletableFuture<>()));
+    private CompletableFuture<String> call(Duration timeout, RetrySafety repeat) {
+        return calls.call(timeout, repeat, member -> responses.computeIfAbsent(member, m -> new CompletableFuture<>()));
     }
 
-    private CompletableFuture<String> answer(Target member) {
-        return answers.computeIfAbsent(member.calls(), m -> new CompletableFuture<>());
+    private CompletableFuture<String> response(Target member) {
+        return responses.computeIfAbsent(member.calls(), m -> new CompletableFuture<>());
     }
 
     private static Target member(String name) {

@@ -39,8 +39,8 @@ class LeaderFailureDetectorTest {
 
                 @Override
                 public CompletableFuture<FollowerStatus> following(String member) {
-                    FollowerStatus answer = others.get(member);
-                    return answer == null ? new CompletableFuture<>() : CompletableFuture.completedFuture(answer);
+                    FollowerStatus response = others.get(member);
+                    return response == null ? new CompletableFuture<>() : CompletableFuture.completedFuture(response);
                 }
 
                 @Override
@@ -63,62 +63,62 @@ class LeaderFailureDetectorTest {
     }
 
     @Test
-    void aLeaderThatAMajorityMissesAndWhosePortRefusesIsGivenUpOnce() {
+    void aLeaderWithAClosedPortThatAMajorityMissesTriggersOneElection() {
         others.put("n3", withLog("n3", TERM, 39));
 
-        watch.look();
-        watch.look();
+        watch.check();
+        watch.check();
 
         assertThat(campaigns).containsExactly(own);
         assertThat(watch.campaigns()).isEqualTo(1);
     }
 
     @Test
-    void nobodyIsAskedWhileHeartbeatsAreOnTime() {
+    void noMemberIsAskedWhileHeartbeatsAreOnTime() {
         others.put("n3", silent("n3", OVERDUE));
         own = silent("n2", OVERDUE - 1);
 
-        watch.look();
+        watch.check();
 
         assertThat(portsTried).isEmpty();
         assertThat(campaigns).isEmpty();
     }
 
     @Test
-    void aLeaderThatIsSilentButStillListensIsLeftToTheElectionTimeout() {
+    void anUnresponsiveLeaderThatStillListensIsLeftToTheElectionTimeout() {
         others.put("n3", silent("n3", OVERDUE));
         refusing.clear();
 
-        watch.look();
+        watch.check();
 
         assertThat(portsTried).containsExactly("n1");
         assertThat(campaigns).isEmpty();
     }
 
     @Test
-    void whoCannotReachALeaderThatTheOthersStillHearDoesNotDisturbThem() {
+    void aMemberThatAloneLostTheLeaderStartsNoElection() {
         others.put("n3", silent("n3", OVERDUE - 1));
-        watch.look();
+        watch.check();
         assertThat(campaigns).isEmpty();
 
         others.put("n3", withLog("n3", TERM, 39));
-        watch.look();
+        watch.check();
         assertThat(campaigns).as("once the others have lost contact too").hasSize(1);
     }
 
     @Test
-    void whoDoesNotAnswerDoesNotMissTheLeader() {
-        watch.look();
+    void anUnresponsiveVoterDoesNotCountTowardTheMajority() {
+        watch.check();
 
         assertThat(campaigns).isEmpty();
     }
 
     @Test
-    void whoFollowsAnotherLeaderOrIsInAnotherTermDoesNotMissThisOne() {
+    void aVoterWithAnotherLeaderOrTermDoesNotCountTowardTheMajority() {
         others.put("n3", new FollowerStatus("n3", TERM, "n2", OVERDUE, TERM, 40));
-        watch.look();
+        watch.check();
         others.put("n3", new FollowerStatus("n3", TERM + 1, "n1", OVERDUE, TERM, 40));
-        watch.look();
+        watch.check();
 
         assertThat(campaigns).isEmpty();
     }
@@ -126,30 +126,30 @@ class LeaderFailureDetectorTest {
     @Test
     void theOneWithTheNewestLogCampaigns() {
         others.put("n3", withLog("n3", TERM, 41));
-        watch.look();
+        watch.check();
         others.put("n3", withLog("n3", TERM, 40));
-        watch.look();
+        watch.check();
         assertThat(campaigns)
                 .as("on a tie, the member with the greater name wins")
                 .isEmpty();
 
         own = withLog("n2", TERM, 3);
         others.put("n3", withLog("n3", TERM - 1, 99));
-        watch.look();
+        watch.check();
         assertThat(campaigns).as("a later term counts more than a longer log").containsExactly(own);
     }
 
     @Test
-    void ofFiveThreeMustMissTheLeader() {
+    void threeOfFiveVotersMustHaveLostTheLeader() {
         quorum = new Quorum(Set.of("n1", "n2", "n3", "n4", "n5"), Set.of());
         others.put("n3", withLog("n3", TERM, 1));
         others.put("n4", silent("n4", 0));
         others.put("n5", silent("n5", 0));
-        watch.look();
+        watch.check();
         assertThat(campaigns).isEmpty();
 
         others.put("n5", withLog("n5", TERM, 1));
-        watch.look();
+        watch.check();
         assertThat(campaigns).hasSize(1);
     }
 
@@ -158,7 +158,7 @@ class LeaderFailureDetectorTest {
         quorum = new Quorum(Set.of("n1", "n3"), Set.of());
         others.put("n3", withLog("n3", TERM, 1));
 
-        watch.look();
+        watch.check();
 
         assertThat(portsTried).isEmpty();
         assertThat(campaigns).isEmpty();

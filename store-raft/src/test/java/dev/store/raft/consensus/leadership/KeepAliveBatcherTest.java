@@ -19,15 +19,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests {@link SharedKeepAlives}. */
+/** Tests {@link KeepAliveBatcher}. */
 @Timeout(30)
-class SharedKeepAlivesTest {
+class KeepAliveBatcherTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
-    private final SharedKeepAlives keepAlives = overtakenAfter(Duration.ofHours(1));
+    private final KeepAliveBatcher keepAlives = overtakenAfter(Duration.ofHours(1));
 
-    private SharedKeepAlives overtakenAfter(Duration overtakenAfter) {
-        return new SharedKeepAlives(
+    private KeepAliveBatcher overtakenAfter(Duration overtakenAfter) {
+        return new KeepAliveBatcher(
                 (namespace, leaseIds) -> {
                     Call call = new Call(namespace, leaseIds, new CompletableFuture<>());
                     calls.add(call);
@@ -43,7 +43,7 @@ class SharedKeepAlivesTest {
     }
 
     @Test
-    void theFirstOnesGoAtOnceAndThoseWhoComeMeanwhileShareTheNextCall() {
+    void theFirstKeepalivesAreSentAtOnceAndLaterOnesShareTheNextCall() {
         CompletableFuture<KeepAliveReply> first = keepAlives.keepAlive("a", List.of(1L));
         send(keepAlives, "a", List.of(2L));
         CompletableFuture<KeepAliveReply> third = keepAlives.keepAlive("a", List.of(3L, 4L));
@@ -76,7 +76,7 @@ class SharedKeepAlivesTest {
     }
 
     @Test
-    void noCallNamesMoreLeasesThanOneMay() {
+    void noCallExceedsTheLeaseLimit() {
         busy();
         send(keepAlives, "a", ids(Limits.KEEPALIVE_LEASES - 1));
         CompletableFuture<KeepAliveReply> second = keepAlives.keepAlive("a", ids(2));
@@ -91,7 +91,7 @@ class SharedKeepAlivesTest {
     }
 
     @Test
-    void aFailureIsToldToThoseOfTheCallAndToNobodyElse() {
+    void aFailureAffectsOnlyTheKeepalivesOfThatCall() {
         busy();
         CompletableFuture<KeepAliveReply> one = keepAlives.keepAlive("a", List.of(1L));
         CompletableFuture<KeepAliveReply> other = keepAlives.keepAlive("a", List.of(2L));
@@ -107,8 +107,8 @@ class SharedKeepAlivesTest {
     }
 
     @Test
-    void aLeaderThatDoesNotAnswerHoldsBackNobodyForLong() {
-        SharedKeepAlives hasty = overtakenAfter(Duration.ofMillis(1));
+    void anUnresponsiveLeaderDelaysLaterCallsOnlyBriefly() {
+        KeepAliveBatcher hasty = overtakenAfter(Duration.ofMillis(1));
         send(hasty, "a", List.of(1L));
         send(hasty, "a", List.of(2L));
         CompletableFuture<KeepAliveReply> waiting = hasty.keepAlive("a", List.of(3L));
@@ -118,12 +118,12 @@ class SharedKeepAlivesTest {
         assertThat(leases(waiting)).containsExactly(3L);
     }
 
-    private static void send(SharedKeepAlives keepAlives, String namespace, List<Long> leaseIds) {
+    private static void send(KeepAliveBatcher keepAlives, String namespace, List<Long> leaseIds) {
         var unused = keepAlives.keepAlive(namespace, leaseIds);
     }
 
     private void busy() {
-        for (int i = 0; i < SharedKeepAlives.CALLS_UNDER_WAY; i++) {
+        for (int i = 0; i < KeepAliveBatcher.CALLS_IN_FLIGHT; i++) {
             send(keepAlives, "busy", List.of(100L + i));
         }
     }

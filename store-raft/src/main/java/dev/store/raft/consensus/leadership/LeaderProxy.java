@@ -4,7 +4,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberTerm;
-import dev.store.raft.consensus.leadership.LeaderCalls.Repeat;
+import dev.store.raft.consensus.leadership.LeaderCalls.RetrySafety;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -21,72 +21,72 @@ import java.util.function.Function;
  * A {@link MemberCalls} that sends each call to the current leader. It declares which calls are safe to retry after a
  * leader change.
  */
-final class LeadingMember implements MemberCalls {
+final class LeaderProxy implements MemberCalls {
     private final LeaderCalls calls;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
-     * @param patience how long to wait for a leader
+     * @param timeout how long to wait for a leader
      */
-    LeadingMember(LeaderCalls calls, Duration patience) {
+    LeaderProxy(LeaderCalls calls, Duration timeout) {
         this.calls = calls;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command) {
         return calls.call(
-                patience,
-                command.hasOperation() ? Repeat.RECOGNISED : Repeat.HARMFUL,
+                timeout,
+                command.hasOperation() ? RetrySafety.DEDUPLICATED : RetrySafety.UNSAFE,
                 member -> member.propose(command));
     }
 
     @Override
     public CompletableFuture<Long> readIndex(MemberTerm asker) {
-        return harmless(member -> member.readIndex(asker));
+        return idempotent(member -> member.readIndex(asker));
     }
 
     @Override
     public CompletableFuture<MemberTerm> currentTerm() {
-        return harmless(MemberCalls::currentTerm);
+        return idempotent(MemberCalls::currentTerm);
     }
 
     @Override
     public CompletableFuture<FollowerStatus> followerStatus() {
-        return harmless(MemberCalls::followerStatus);
+        return idempotent(MemberCalls::followerStatus);
     }
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        return harmless(member -> member.keepAlive(namespace, leaseIds));
+        return idempotent(member -> member.keepAlive(namespace, leaseIds));
     }
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        return harmless(member -> member.timeToLive(namespace, leaseId));
+        return idempotent(member -> member.timeToLive(namespace, leaseId));
     }
 
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change) {
-        return calls.call(patience, Repeat.AWAITED, member -> member.changeMembership(change));
+        return calls.call(timeout, RetrySafety.AWAITED, member -> member.changeMembership(change));
     }
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-        return calls.call(patience, Repeat.AWAITED, member -> member.transferLeadership(asker, name));
+        return calls.call(timeout, RetrySafety.AWAITED, member -> member.transferLeadership(asker, name));
     }
 
     @Override
     public CompletableFuture<StatusResponse> status() {
-        return harmless(MemberCalls::status);
+        return idempotent(MemberCalls::status);
     }
 
     @Override
     public CompletableFuture<StateHashes> stateHashes() {
-        return harmless(MemberCalls::stateHashes);
+        return idempotent(MemberCalls::stateHashes);
     }
 
-    private <T> CompletableFuture<T> harmless(Function<MemberCalls, CompletableFuture<T>> call) {
-        return calls.call(patience, Repeat.HARMLESS, call);
+    private <T> CompletableFuture<T> idempotent(Function<MemberCalls, CompletableFuture<T>> call) {
+        return calls.call(timeout, RetrySafety.IDEMPOTENT, call);
     }
 }

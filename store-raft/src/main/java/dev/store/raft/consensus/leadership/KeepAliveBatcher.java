@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A keepalive never joins a call that was sent before it arrived, so the leader never counts the TTL from a time
  * before the keepalive. If a call fails, all its keepalives fail.
  */
-public final class SharedKeepAlives {
+public final class KeepAliveBatcher {
     /** Two calls, so that keepalives that need no log entry seldom wait behind a call that does. */
-    static final int CALLS_UNDER_WAY = 2;
+    static final int CALLS_IN_FLIGHT = 2;
 
     private final BiFunction<String, List<Long>, CompletableFuture<KeepAliveReply>> leader;
     private final ScheduledExecutorService timer;
@@ -35,7 +35,7 @@ public final class SharedKeepAlives {
     /** The queued keepalives by namespace, with the longest-waiting namespace first. Guarded by the lock. */
     private final Map<String, List<Waiting>> waiting = new LinkedHashMap<>();
 
-    private int underWay;
+    private int inFlight;
 
     private record Waiting(List<Long> leaseIds, CompletableFuture<KeepAliveReply> reply) {}
 
@@ -63,7 +63,7 @@ public final class SharedKeepAlives {
      * @param leader makes one call on the leader, and reports failures through the future
      * @param overtakenAfter how long a call may delay the next one, which a new leader might serve
      */
-    public SharedKeepAlives(
+    public KeepAliveBatcher(
             BiFunction<String, List<Long>, CompletableFuture<KeepAliveReply>> leader,
             ScheduledExecutorService timer,
             Duration overtakenAfter) {
@@ -91,10 +91,10 @@ public final class SharedKeepAlives {
 
     /** Moves the keepalives of one namespace into a new call, if a slot is free. The caller holds the lock. */
     private @Nullable Round begin() {
-        if (underWay == CALLS_UNDER_WAY || waiting.isEmpty()) {
+        if (inFlight == CALLS_IN_FLIGHT || waiting.isEmpty()) {
             return null;
         }
-        underWay++;
+        inFlight++;
         Iterator<Map.Entry<String, List<Waiting>>> first = waiting.entrySet().iterator();
         Map.Entry<String, List<Waiting>> line = first.next();
         first.remove();
@@ -122,11 +122,11 @@ public final class SharedKeepAlives {
         if (round == null) {
             return;
         }
-        CompletableFuture<KeepAliveReply> answer = leader.apply(round.namespace, round.leaseIds());
-        if (!answer.isDone() && !timer.isShutdown()) {
+        CompletableFuture<KeepAliveReply> response = leader.apply(round.namespace, round.leaseIds());
+        if (!response.isDone() && !timer.isShutdown()) {
             round.overtaking = timer.schedule(() -> leave(round), overtakenAfterMs, TimeUnit.MILLISECONDS);
         }
-        var unused = answer.whenComplete((reply, failure) -> {
+        var unused = response.whenComplete((reply, failure) -> {
             ScheduledFuture<?> overtaking = round.overtaking;
             if (overtaking != null) {
                 overtaking.cancel(false);
@@ -134,7 +134,7 @@ public final class SharedKeepAlives {
             // Send the next call first, so that it is in flight while these keepalives are completed.
             leave(round);
             if (failure == null) {
-                answer(round, reply);
+                complete(round, reply);
             } else {
                 round.sharers.forEach(each -> each.reply().completeExceptionally(failure));
             }
@@ -148,13 +148,13 @@ public final class SharedKeepAlives {
                 return;
             }
             round.left = true;
-            underWay--;
+            inFlight--;
             next = begin();
         }
         send(next);
     }
 
-    private static void answer(Round round, KeepAliveReply reply) {
+    private static void complete(Round round, KeepAliveReply reply) {
         if (round.sharers.size() == 1) {
             round.sharers.get(0).reply().complete(reply);
             return;

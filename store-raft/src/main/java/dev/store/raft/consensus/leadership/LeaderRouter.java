@@ -16,14 +16,14 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /** Routes calls to the current leader, which is this member or a remote one. */
-public final class Leader {
+public final class LeaderRouter {
     private final Supplier<RaftServer.Division> division;
     private final Leadership leadership;
     private final MemberCalls local;
     private final MemberClients members;
     private final LeaderCalls calls;
 
-    public Leader(
+    public LeaderRouter(
             Supplier<RaftServer.Division> division,
             Leadership leadership,
             MemberCalls local,
@@ -39,10 +39,10 @@ public final class Leader {
     /**
      * Makes a call on the leader, and retries it on the next leader if that is safe.
      *
-     * @param patience how long to wait for a leader; if it covers an election, callers hardly notice a leader change
+     * @param timeout how long to wait for a leader; if it covers an election, callers hardly notice a leader change
      */
-    public <T> CompletableFuture<T> call(Duration patience, Function<MemberCalls, CompletableFuture<T>> call) {
-        return call.apply(new LeadingMember(calls, patience));
+    public <T> CompletableFuture<T> call(Duration timeout, Function<MemberCalls, CompletableFuture<T>> call) {
+        return call.apply(new LeaderProxy(calls, timeout));
     }
 
     /** Makes a call on the leader without retries. Never throws. */
