@@ -2,8 +2,8 @@ package dev.store.raft.consensus;
 
 import dev.store.raft.AlignedTimer;
 import dev.store.raft.SnapshotFile;
-import dev.store.raft.consensus.log.CommitIndexNote;
-import dev.store.raft.consensus.log.LogEnd;
+import dev.store.raft.consensus.log.CommitIndexMarkerFile;
+import dev.store.raft.consensus.log.LogEndCheck;
 import dev.store.raft.consensus.replication.PeerMonitor;
 import dev.store.raft.consensus.snapshot.ArrivingSnapshots;
 import dev.store.raft.consensus.snapshot.SnapshotSchedule;
@@ -45,10 +45,10 @@ final class Housekeeping {
         every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, snapshots::look);
-        CommitIndexNote mark = new CommitIndexNote(
+        CommitIndexMarkerFile mark = new CommitIndexMarkerFile(
                 core.options().dataDirectory(),
                 () -> core.raft().division().getRaftLog().getLastCommittedIndex());
-        every(500, mark::look);
+        every(500, mark::update);
         every(3_000, divergence::check);
         every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
         every(1_000, core.disk()::check);
@@ -97,7 +97,7 @@ final class Housekeeping {
         long log = core.raft().division().getRaftLog().getNextIndex() - 1;
         SnapshotStore.Snapshot snapshot = core.snapshots().latest();
         long reached = Math.max(log, snapshot == null ? -1 : snapshot.position().getIndex());
-        LogEnd.require(
+        LogEndCheck.require(
                 core.options(), "the state machine has applied", core.applied().index(), reached);
     }
 

@@ -5,7 +5,7 @@ import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.log.LogDamage;
-import dev.store.raft.consensus.log.LogEnd;
+import dev.store.raft.consensus.log.LogEndCheck;
 import dev.store.raft.consensus.log.LogTailRepair;
 import dev.store.raft.consensus.log.Quarantine;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
@@ -64,8 +64,8 @@ final class StartChecks {
         snapshots.open();
         SnapshotStore.Snapshot newest = snapshots.latest();
         long covered = newest == null ? -1 : newest.position().getIndex();
-        LogTailRepair.setAsideCovered(log, lastInOpenFile, covered);
-        LogEnd.requireCommitted(options, lastInOpenFile, covered);
+        LogTailRepair.quarantineCovered(log, lastInOpenFile, covered);
+        LogEndCheck.requireCommitted(options, lastInOpenFile, covered);
         Quarantine.deleteOld(log);
     }
 }

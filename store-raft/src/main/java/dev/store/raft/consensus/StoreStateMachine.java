@@ -1,6 +1,6 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.log.LogNeeds;
+import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.log.LogSyncs;
 import dev.store.raft.consensus.log.UnappliedEntries;
@@ -58,7 +58,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     /** The keyspace that the apply thread writes to. Only that thread replaces it. */
     private volatile LiveFolders.@Nullable Live current;
 
-    private final LogNeeds logNeeds = new LogNeeds();
+    private final FollowerLogNeeds logNeeds = new FollowerLogNeeds();
     private volatile @Nullable LogRetention retention;
     private volatile @Nullable LogSyncs logSyncs;
     private volatile @Nullable UnappliedEntries unapplied;
@@ -196,7 +196,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     /** Called by the log writer thread before it syncs what it wrote. */
     @Override
     public CompletableFuture<Void> flush(long logIndex) {
-        force(syncs -> syncs.before(logIndex));
+        force(syncs -> syncs.beforeSync(logIndex));
         UnappliedEntries waiting = unapplied;
         if (waiting != null) {
             guarded(LOG_LOST, () -> {
@@ -331,7 +331,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     }
 
     @Override
-    public LogNeeds logNeeds() {
+    public FollowerLogNeeds logNeeds() {
         return logNeeds;
     }
 
@@ -371,7 +371,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         SnapshotStore.Snapshot newest = snapshots.latest();
         LogRetention rules = retention;
         if (newest != null && rules != null) {
-            rules.goOnFrom(newest.position().getIndex());
+            rules.continueFrom(newest.position().getIndex());
         }
     }
 
@@ -379,7 +379,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         LogRetention rules = retention;
         return snapshot == null || rules == null
                 ? RaftLog.INVALID_LOG_INDEX
-                : rules.cut(snapshot.position().getIndex(), snapshot.bytes());
+                : rules.purgeIndex(snapshot.position().getIndex(), snapshot.bytes());
     }
 
     // ---- notifications from Ratis

@@ -12,7 +12,7 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
-import dev.store.raft.consensus.log.CommitIndexNote;
+import dev.store.raft.consensus.log.CommitIndexMarkerFile;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
@@ -198,7 +198,7 @@ class SnapshotTest {
             cluster.put(leader, "k", "v");
             Path data = directory.resolve(member);
             long committed = cluster.replica(leader).info().committedIndex();
-            Cluster.await("the commit index marker", () -> CommitIndexNote.read(data) >= committed);
+            Cluster.await("the commit index marker", () -> CommitIndexMarkerFile.read(data) >= committed);
             cluster.stop(member);
             // The state of a member that was killed before any flush.
             Directories.delete(data.resolve("db"));

@@ -15,7 +15,7 @@ public final class CacheEviction {
     private CacheEviction() {}
 
     /** Stops the thread. Call this before the log is closed, and without holding its lock. */
-    public static void end(RaftLog log) {
+    public static void stop(RaftLog log) {
         ((AwaitToRun) RatisInternals.read(log, SegmentedRaftLog.class, "cacheEviction")).close();
     }
 }

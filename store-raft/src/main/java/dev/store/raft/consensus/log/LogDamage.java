@@ -22,9 +22,9 @@ public final class LogDamage {
     private LogDamage() {}
 
     /** Describes where the closed segments are damaged, and what to do; null if they are intact. */
-    public static @Nullable String find(Path logFolder, String member) {
+    public static @Nullable String find(Path logDirectory, String member) {
         try {
-            List<Path> files = Directories.list(logFolder).stream()
+            List<Path> files = Directories.list(logDirectory).stream()
                     .filter(file ->
                             CLOSED.matcher(file.getFileName().toString()).matches())
                     .sorted(Comparator.comparingLong(LogDamage::first))

@@ -18,10 +18,10 @@ public final class LogRetention {
     private static final long NONE = -1;
     private static final Pattern CLOSED_FILE = Pattern.compile("log_(\\d+)-(\\d+)");
 
-    private final Path logFolder;
+    private final Path logDirectory;
     private final long entriesKept;
     private final long bytesKept;
-    private final LogNeeds needs;
+    private final FollowerLogNeeds needs;
     /** The index that Ratis holds as its snapshot index. If it is given a lower one, it closes this member's log. */
     private long known = NONE;
 
@@ -29,35 +29,35 @@ public final class LogRetention {
      * @param entriesKept the number of entries retained before a snapshot
      * @param bytesKept the maximum size of those entries
      */
-    public LogRetention(Path logFolder, long entriesKept, long bytesKept, LogNeeds needs) {
-        this.logFolder = logFolder;
+    public LogRetention(Path logDirectory, long entriesKept, long bytesKept, FollowerLogNeeds needs) {
+        this.logDirectory = logDirectory;
         this.entriesKept = entriesKept;
         this.bytesKept = bytesKept;
         this.needs = needs;
     }
 
     /** A closed log segment. */
-    private record Closed(long first, long last, long bytes) {}
+    private record ClosedSegment(long first, long last, long bytes) {}
 
     /**
      * Records the snapshot from which Ratis continues: at startup, or after another member's snapshot was installed.
      */
-    public void goOnFrom(long snapshotIndex) {
+    public void continueFrom(long snapshotIndex) {
         known = snapshotIndex;
     }
 
     /** Returns the last log index that can be purged after a snapshot; -1 for none. Called by the apply thread. */
-    public long cut(long snapshotIndex, long snapshotBytes) throws IOException {
-        long cut = wanted(snapshotIndex, snapshotBytes);
-        if (cut < known) {
+    public long purgeIndex(long snapshotIndex, long snapshotBytes) throws IOException {
+        long purgeIndex = wanted(snapshotIndex, snapshotBytes);
+        if (purgeIndex < known) {
             return NONE;
         }
-        known = cut;
-        return cut;
+        known = purgeIndex;
+        return purgeIndex;
     }
 
     private long wanted(long snapshotIndex, long snapshotBytes) throws IOException {
-        List<Closed> files = closedUpTo(snapshotIndex);
+        List<ClosedSegment> files = closedUpTo(snapshotIndex);
         long wanted = Math.max(Math.max(snapshotIndex - entriesKept, beyond(files, bytesKept)), -1);
         long start = files.isEmpty()
                 ? snapshotIndex + 1
@@ -73,9 +73,9 @@ public final class LogRetention {
     }
 
     /** The last index of the newest segment that exceeds the byte budget; -1 if there is none. */
-    private static long beyond(List<Closed> newestFirst, long bytes) {
+    private static long beyond(List<ClosedSegment> newestFirst, long bytes) {
         long sum = 0;
-        for (Closed file : newestFirst) {
+        for (ClosedSegment file : newestFirst) {
             sum += file.bytes();
             if (sum > bytes) {
                 return file.last();
@@ -84,18 +84,18 @@ public final class LogRetention {
         return -1;
     }
 
-    private List<Closed> closedUpTo(long snapshotIndex) throws IOException {
-        List<Closed> files = new ArrayList<>();
-        for (Path file : Directories.list(logFolder)) {
+    private List<ClosedSegment> closedUpTo(long snapshotIndex) throws IOException {
+        List<ClosedSegment> files = new ArrayList<>();
+        for (Path file : Directories.list(logDirectory)) {
             Matcher name = CLOSED_FILE.matcher(file.getFileName().toString());
             if (name.matches() && Long.parseLong(name.group(2)) <= snapshotIndex) {
-                files.add(new Closed(
+                files.add(new ClosedSegment(
                         Long.parseLong(name.group(1)),
                         Long.parseLong(name.group(2)),
                         file.toFile().length()));
             }
         }
-        files.sort(Comparator.comparingLong(Closed::first).reversed());
+        files.sort(Comparator.comparingLong(ClosedSegment::first).reversed());
         return files;
     }
 }

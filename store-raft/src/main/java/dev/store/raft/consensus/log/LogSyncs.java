@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Performs the extra syncs that must precede a sync of log entries, or a vote. */
 public final class LogSyncs {
-    private final LogFolderNames names;
-    private final SyncNote note;
+    private final LogDirectorySync names;
+    private final SyncMarkerFile marker;
     private final LogSource source;
     private @Nullable RaftLog log;
 
@@ -17,20 +17,20 @@ public final class LogSyncs {
         RaftLog log() throws IOException;
     }
 
-    public LogSyncs(Path logFolder, LogSource source) {
-        this.names = new LogFolderNames(logFolder);
-        this.note = new SyncNote(logFolder);
+    public LogSyncs(Path logDirectory, LogSource source) {
+        this.names = new LogDirectorySync(logDirectory);
+        this.marker = new SyncMarkerFile(logDirectory);
         this.source = source;
     }
 
     /** Prepares for a sync of all entries up to an index. Called by the log writer thread. */
-    public void before(long written) throws IOException {
+    public void beforeSync(long written) throws IOException {
         RaftLog open = log;
         if (open == null) {
             open = source.log();
             log = open;
         }
-        note.before(open.getFlushIndex(), written);
+        marker.beforeSync(open.getFlushIndex(), written);
         names.force();
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>An invalid record is truncated if no valid record follows it: it was being written when the power failed, so it
  * was never acknowledged. If a valid record follows, the damage is in the middle of entries that may be acknowledged,
  * and the member must not start. The exception is when all those entries belonged to one unfinished sync
- * ({@link SyncNote}).
+ * ({@link SyncMarkerFile}).
  */
 public final class LogTailRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LogTailRepair.class);
@@ -36,9 +36,9 @@ public final class LogTailRepair {
      * @return the last log index in the segment; -1 if there is none
      * @throws ReplicaException if the damage cannot be repaired
      */
-    public static long repair(Path logFolder, String member) throws IOException {
+    public static long repair(Path logDirectory, String member) throws IOException {
         long last = -1;
-        for (Path file : Directories.list(logFolder)) {
+        for (Path file : Directories.list(logDirectory)) {
             if (file.getFileName().toString().startsWith(OPEN_PREFIX)) {
                 last = repairFile(file, member);
                 // A killed process may have written entries without syncing them. Ratis counts all that it loads as
@@ -58,14 +58,14 @@ public final class LogTailRepair {
      * @param last the last index in the open segment, as returned by {@link #repair}; -1 for none
      * @param snapshotIndex the index of the snapshot; -1 for none
      */
-    public static void setAsideCovered(Path logFolder, long last, long snapshotIndex) throws IOException {
+    public static void quarantineCovered(Path logDirectory, long last, long snapshotIndex) throws IOException {
         if (last < 0 || last >= snapshotIndex) {
             return;
         }
-        for (Path file : Directories.list(logFolder)) {
+        for (Path file : Directories.list(logDirectory)) {
             if (file.getFileName().toString().startsWith(OPEN_PREFIX)) {
                 Files.move(file, Quarantine.covered(file, last));
-                Directories.syncOne(logFolder);
+                Directories.syncOne(logDirectory);
                 LOG.warn(
                         "{}: ends at log index {}, and is covered by the snapshot at {}; moved aside",
                         file,
@@ -112,10 +112,10 @@ public final class LogTailRepair {
      * never acknowledged.
      */
     private static boolean neverSynced(Path file, long lastWhole, long lastSeen) {
-        Path folder = file.getParent();
+        Path directory = file.getParent();
         String first = file.getFileName().toString().substring(OPEN_PREFIX.length());
         long torn = lastWhole >= 0 || !first.matches("\\d{1,18}") ? lastWhole + 1 : Long.parseLong(first);
-        return folder != null && SyncNote.read(folder).holds(torn, lastSeen);
+        return directory != null && SyncMarkerFile.read(directory).holds(torn, lastSeen);
     }
 
     /**
@@ -155,9 +155,9 @@ public final class LogTailRepair {
             writable.setLength(length);
             writable.getFD().sync();
         }
-        Path folder = file.getParent();
-        if (folder != null) {
-            Directories.syncOne(folder);
+        Path directory = file.getParent();
+        if (directory != null) {
+            Directories.syncOne(directory);
         }
     }
 

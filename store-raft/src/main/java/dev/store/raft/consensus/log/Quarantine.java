@@ -36,9 +36,9 @@ public final class Quarantine {
     }
 
     /** Deletes all but the newest {@value #KEPT} quarantine files. */
-    public static void deleteOld(Path logFolder) throws IOException {
-        List<Path> newestFirst = Directories.list(logFolder).stream()
-                .filter(Quarantine::isOne)
+    public static void deleteOld(Path logDirectory) throws IOException {
+        List<Path> newestFirst = Directories.list(logDirectory).stream()
+                .filter(Quarantine::isQuarantined)
                 .sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified())
                         .reversed())
                 .toList();
@@ -48,7 +48,7 @@ public final class Quarantine {
         }
     }
 
-    private static boolean isOne(Path file) {
+    private static boolean isQuarantined(Path file) {
         String name = file.getFileName().toString();
         return name.startsWith(CUT) || name.startsWith(COVERED);
     }

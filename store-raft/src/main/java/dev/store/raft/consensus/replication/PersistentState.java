@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.replication;
 
-import dev.store.raft.consensus.log.LogNeeds;
+import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 
 /**
@@ -12,7 +12,7 @@ public interface PersistentState {
     SnapshotStore snapshots();
 
     /** The log entries that followers still need. */
-    LogNeeds logNeeds();
+    FollowerLogNeeds logNeeds();
 
     /** Makes this member's stored vote durable before the vote is sent. Any thread may call this. */
     void forceVote();

@@ -275,7 +275,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 () -> {
                     try {
                         if (started) {
-                            CacheEviction.end(division.getRaftLog());
+                            CacheEviction.stop(division.getRaftLog());
                         }
                         server.close();
                     } catch (IOException e) {

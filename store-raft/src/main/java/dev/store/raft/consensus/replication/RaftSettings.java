@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.replication;
 
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.log.LogNeeds;
+import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.snapshot.SnapshotParts;
@@ -116,7 +116,7 @@ public final class RaftSettings {
     }
 
     /** The retention policy for the log in a directory. */
-    public static LogRetention retention(RaftProperties p, Path logFolder, LogNeeds needs) {
+    public static LogRetention retention(RaftProperties p, Path logFolder, FollowerLogNeeds needs) {
         return new LogRetention(logFolder, p.getLong(ENTRIES_KEPT, 0L), p.getLong(BYTES_KEPT, 0L), needs);
     }
 

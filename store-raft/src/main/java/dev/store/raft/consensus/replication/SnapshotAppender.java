@@ -1,7 +1,7 @@
 package dev.store.raft.consensus.replication;
 
 import dev.store.raft.consensus.datadir.Directories;
-import dev.store.raft.consensus.log.LogNeeds;
+import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.snapshot.PartBuffers;
 import dev.store.raft.consensus.snapshot.SnapshotParts;
 import dev.store.raft.consensus.snapshot.SnapshotPins;
@@ -85,7 +85,7 @@ class SnapshotAppender extends WakefulAppender {
         // This leader's vote for itself must be durable before any member follows it.
         Directories.syncOne(
                 getServer().getRaftStorage().getStorageDir().getCurrentDir().toPath());
-        try (LogNeeds.Entry needs = persistent.logNeeds().add(this::firstWanted)) {
+        try (FollowerLogNeeds.Entry needs = persistent.logNeeds().add(this::firstWanted)) {
             runWhileStaged();
         } finally {
             endTransfer();
@@ -127,7 +127,7 @@ class SnapshotAppender extends WakefulAppender {
             return snapshot + 1;
         }
         boolean gone = getFollower().getLastRpcResponseTime().elapsedTimeMs() > GONE_MILLIS;
-        return gone ? LogNeeds.NOTHING : getFollower().getMatchIndex() + 1;
+        return gone ? FollowerLogNeeds.NOTHING : getFollower().getMatchIndex() + 1;
     }
 
     private void endTransfer() {

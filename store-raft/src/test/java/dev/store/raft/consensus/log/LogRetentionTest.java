@@ -22,7 +22,7 @@ class LogRetentionTest {
     @TempDir
     Path log;
 
-    private final LogNeeds needs = new LogNeeds();
+    private final FollowerLogNeeds needs = new FollowerLogNeeds();
 
     @BeforeEach
     void writeLog() throws IOException {
@@ -35,54 +35,54 @@ class LogRetentionTest {
 
     @Test
     void asManyEntriesAreKeptAsWereAskedFor() throws IOException {
-        assertThat(new LogRetention(log, 0, 1_000 * MIB, needs).cut(SNAPSHOT, NO_STATE))
+        assertThat(new LogRetention(log, 0, 1_000 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
                 .isEqualTo(SNAPSHOT);
-        assertThat(new LogRetention(log, 300, 1_000 * MIB, needs).cut(SNAPSHOT, NO_STATE))
+        assertThat(new LogRetention(log, 300, 1_000 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
                 .isEqualTo(SNAPSHOT - 300);
-        assertThat(new LogRetention(log, 10_000, 1_000 * MIB, needs).cut(SNAPSHOT, NO_STATE))
+        assertThat(new LogRetention(log, 10_000, 1_000 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
                 .isEqualTo(-1);
     }
 
     @Test
-    void nothingGoesUntilMoreCanGoThanRatisKnowsOf() throws IOException {
+    void nothingIsPurgedBelowTheSnapshotIndexThatRatisKnows() throws IOException {
         LogRetention retention = new LogRetention(log, 300, 1_000 * MIB, needs);
-        retention.goOnFrom(SNAPSHOT);
-        assertThat(retention.cut(SNAPSHOT + 299, NO_STATE)).isEqualTo(-1);
-        assertThat(retention.cut(SNAPSHOT + 301, NO_STATE)).isEqualTo(SNAPSHOT + 1);
-        try (LogNeeds.Entry slow = needs.add(() -> 951)) {
-            assertThat(retention.cut(SNAPSHOT + 302, 100 * MIB)).isEqualTo(-1);
+        retention.continueFrom(SNAPSHOT);
+        assertThat(retention.purgeIndex(SNAPSHOT + 299, NO_STATE)).isEqualTo(-1);
+        assertThat(retention.purgeIndex(SNAPSHOT + 301, NO_STATE)).isEqualTo(SNAPSHOT + 1);
+        try (FollowerLogNeeds.Entry slow = needs.add(() -> 951)) {
+            assertThat(retention.purgeIndex(SNAPSHOT + 302, 100 * MIB)).isEqualTo(-1);
         }
-        assertThat(retention.cut(SNAPSHOT + 302, NO_STATE)).isEqualTo(SNAPSHOT + 2);
+        assertThat(retention.purgeIndex(SNAPSHOT + 302, NO_STATE)).isEqualTo(SNAPSHOT + 2);
     }
 
     @Test
-    void largeEntriesAreKeptForSoManyBytesOnly() throws IOException {
-        assertThat(new LogRetention(log, 10_000, 12 * MIB, needs).cut(SNAPSHOT, NO_STATE))
+    void largeEntriesAreKeptOnlyUpToTheByteLimit() throws IOException {
+        assertThat(new LogRetention(log, 10_000, 12 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
                 .as("three files are kept")
                 .isEqualTo(699);
-        assertThat(new LogRetention(log, 10_000, 0, needs).cut(SNAPSHOT, NO_STATE))
+        assertThat(new LogRetention(log, 10_000, 0, needs).purgeIndex(SNAPSHOT, NO_STATE))
                 .isEqualTo(999);
     }
 
     @Test
-    void whatAFollowerIsAboutToAskForIsKeptForIt() throws IOException {
+    void entriesThatAFollowerNeedsAreKept() throws IOException {
         LogRetention retention = new LogRetention(log, 0, 0, needs);
-        try (LogNeeds.Entry slow = needs.add(() -> 451);
-                LogNeeds.Entry present = needs.add(() -> 1_012);
-                LogNeeds.Entry gone = needs.add(() -> LogNeeds.NOTHING)) {
-            assertThat(retention.cut(SNAPSHOT, 100 * MIB))
+        try (FollowerLogNeeds.Entry slow = needs.add(() -> 451);
+                FollowerLogNeeds.Entry present = needs.add(() -> 1_012);
+                FollowerLogNeeds.Entry gone = needs.add(() -> FollowerLogNeeds.NOTHING)) {
+            assertThat(retention.purgeIndex(SNAPSHOT, 100 * MIB))
                     .as("the entry before the first needed one is kept too")
                     .isEqualTo(449);
         }
-        assertThat(retention.cut(SNAPSHOT, 100 * MIB)).isEqualTo(SNAPSHOT);
+        assertThat(retention.purgeIndex(SNAPSHOT, 100 * MIB)).isEqualTo(SNAPSHOT);
     }
 
     @Test
     void noMoreThanTheSizeOfTheStateIsKeptForAFollowerThatIsSlowerThanTheWrites() throws IOException {
-        try (LogNeeds.Entry slow = needs.add(() -> 151)) {
-            assertThat(new LogRetention(log, 0, 0, needs).cut(SNAPSHOT, 20 * MIB))
+        try (FollowerLogNeeds.Entry slow = needs.add(() -> 151)) {
+            assertThat(new LogRetention(log, 0, 0, needs).purgeIndex(SNAPSHOT, 20 * MIB))
                     .isEqualTo(499);
-            assertThat(new LogRetention(log, 0, 28 * MIB, needs).cut(SNAPSHOT, 20 * MIB))
+            assertThat(new LogRetention(log, 0, 28 * MIB, needs).purgeIndex(SNAPSHOT, 20 * MIB))
                     .isEqualTo(299);
         }
     }
@@ -90,8 +90,8 @@ class LogRetentionTest {
     @Test
     void nothingIsKeptForAFollowerThatNeedsMoreThanTheLogHolds() throws IOException {
         Files.delete(log.resolve("log_0-99"));
-        try (LogNeeds.Entry wiped = needs.add(() -> 0)) {
-            assertThat(new LogRetention(log, 0, 0, needs).cut(SNAPSHOT, 100 * MIB))
+        try (FollowerLogNeeds.Entry wiped = needs.add(() -> 0)) {
+            assertThat(new LogRetention(log, 0, 0, needs).purgeIndex(SNAPSHOT, 100 * MIB))
                     .isEqualTo(SNAPSHOT);
         }
     }

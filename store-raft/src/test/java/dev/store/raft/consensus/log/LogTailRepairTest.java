@@ -32,7 +32,7 @@ class LogTailRepairTest {
     private static final int PADDING = 4096;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Integer> starts = new ArrayList<>();
     private Path file = Path.of("");
@@ -40,7 +40,7 @@ class LogTailRepairTest {
 
     @BeforeEach
     void writeTenRecords() throws IOException {
-        file = folder.resolve("log_inprogress_5");
+        file = directory.resolve("log_inprogress_5");
         byte[] header = "RaftLog1".getBytes(StandardCharsets.UTF_8);
         ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
         buffer.put(header);
@@ -56,7 +56,7 @@ class LogTailRepairTest {
     void soundFileIsLeftAsItIs() throws IOException {
         byte[] before = Files.readAllBytes(file);
 
-        LogTailRepair.repair(folder, "n1");
+        LogTailRepair.repair(directory, "n1");
 
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 14));
@@ -74,7 +74,7 @@ class LogTailRepairTest {
             }
             Files.write(file, torn);
 
-            LogTailRepair.repair(folder, "n1");
+            LogTailRepair.repair(directory, "n1");
 
             assertThat(LogTailRepair.indexes(file)).as("torn at %d", at).isEqualTo(indexes(5, 13));
             assertThat(Files.size(file)).isEqualTo(last);
@@ -88,7 +88,7 @@ class LogTailRepairTest {
         for (int at = last + 1; at < end; at++) {
             Files.write(file, Arrays.copyOf(sound, at));
 
-            LogTailRepair.repair(folder, "n1");
+            LogTailRepair.repair(directory, "n1");
 
             assertThat(LogTailRepair.indexes(file)).as("torn at %d", at).isEqualTo(indexes(5, 13));
         }
@@ -101,7 +101,7 @@ class LogTailRepairTest {
         Arrays.fill(torn, starts.get(9) + 3, end - 10, (byte) 0);
         Files.write(file, torn);
 
-        LogTailRepair.repair(folder, "n1");
+        LogTailRepair.repair(directory, "n1");
 
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 13));
     }
@@ -115,7 +115,7 @@ class LogTailRepairTest {
                 flipped[at] ^= 0x10;
                 Files.write(file, flipped);
 
-                assertThatThrownBy(() -> LogTailRepair.repair(folder, "n1"))
+                assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
                         .as("record %d, byte %d", record, at)
                         .isInstanceOf(ReplicaException.class)
                         .hasMessageContaining("valid records follow")
@@ -127,12 +127,12 @@ class LogTailRepairTest {
 
     @Test
     void aHoleInRecordsThatWereBeingSyncedTogetherIsCutOffWithAllThatFollows() throws IOException {
-        new SyncNote(folder).before(8, 14);
+        new SyncMarkerFile(directory).beforeSync(8, 14);
         byte[] torn = Files.readAllBytes(file);
         Arrays.fill(torn, starts.get(6) + 2, starts.get(7) + 5, (byte) 0);
         Files.write(file, torn);
 
-        LogTailRepair.repair(folder, "n1");
+        LogTailRepair.repair(directory, "n1");
 
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 10));
     }
@@ -143,9 +143,9 @@ class LogTailRepairTest {
         Arrays.fill(torn, starts.get(6) + 2, starts.get(7) + 5, (byte) 0);
         Files.write(file, torn);
         for (long[] together : new long[][] {{11, 14}, {8, 13}, {12, 14}, {3, 4}}) {
-            new SyncNote(folder).before(together[0], together[1]);
+            new SyncMarkerFile(directory).beforeSync(together[0], together[1]);
 
-            assertThatThrownBy(() -> LogTailRepair.repair(folder, "n1"))
+            assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
                     .as("synced together: after %d up to %d", together[0], together[1])
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("valid records follow");
@@ -154,12 +154,12 @@ class LogTailRepairTest {
 
     @Test
     void aHoleInTheFirstRecordsOfAFileIsCutOffToo() throws IOException {
-        new SyncNote(folder).before(4, 14);
+        new SyncMarkerFile(directory).beforeSync(4, 14);
         byte[] torn = Files.readAllBytes(file);
         Arrays.fill(torn, starts.get(0), starts.get(1) + 5, (byte) 0);
         Files.write(file, torn);
 
-        LogTailRepair.repair(folder, "n1");
+        LogTailRepair.repair(directory, "n1");
 
         assertThat(LogTailRepair.indexes(file)).isEmpty();
     }
@@ -172,7 +172,7 @@ class LogTailRepairTest {
             Arrays.fill(damaged, 0, zeroed, (byte) 0);
             Files.write(file, damaged);
 
-            assertThatThrownBy(() -> LogTailRepair.repair(folder, "n1"))
+            assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
                     .as("%d bytes zeroed", zeroed)
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("log_inprogress_5")
@@ -186,20 +186,20 @@ class LogTailRepairTest {
         for (byte[] fresh : List.of(new byte[0], new byte[5], new byte[PADDING])) {
             Files.write(file, fresh);
 
-            LogTailRepair.repair(folder, "n1");
+            LogTailRepair.repair(directory, "n1");
 
             assertThat(Files.readAllBytes(file)).isEqualTo(fresh);
         }
     }
 
     @Test
-    void whatIsCutOffIsKeptBesideTheLog() throws IOException {
+    void truncatedBytesAreQuarantined() throws IOException {
         byte[] sound = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(sound, end - 1));
 
-        LogTailRepair.repair(folder, "n1");
+        LogTailRepair.repair(directory, "n1");
 
-        Path kept = folder.resolve("cut-log_inprogress_5-" + starts.get(9));
+        Path kept = directory.resolve("cut-log_inprogress_5-" + starts.get(9));
         assertThat(Files.readAllBytes(kept)).isEqualTo(Arrays.copyOfRange(sound, starts.get(9), end - 1));
     }
 
@@ -217,7 +217,7 @@ class LogTailRepairTest {
         torn.put(sound).put(large, 0, large.length - 1_000);
         Files.write(file, torn.array());
 
-        LogTailRepair.repair(folder, "n1");
+        LogTailRepair.repair(directory, "n1");
 
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 14));
     }
@@ -239,7 +239,7 @@ class LogTailRepairTest {
             System.arraycopy(next, 0, damaged, end, next.length);
             Files.write(file, damaged);
 
-            assertThatThrownBy(() -> LogTailRepair.repair(folder, "n1"))
+            assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
                     .as(kind.toString())
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("valid records follow from byte " + end);

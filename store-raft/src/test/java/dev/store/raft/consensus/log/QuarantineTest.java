@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@link Quarantine}. */
 class QuarantineTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void theNewestAreKeptAndNothingElseIsTouched() throws IOException {
@@ -26,25 +26,25 @@ class QuarantineTest {
             write(Quarantine.cut(log, 100 + i).getFileName().toString(), 3 + i);
         }
 
-        Quarantine.deleteOld(folder);
+        Quarantine.deleteOld(directory);
 
         assertThat(oldest).doesNotExist();
         assertThat(old).doesNotExist();
         assertThat(kept).exists();
         assertThat(log).exists();
         assertThat(closed).exists();
-        assertThat(Directories.list(folder)).hasSize(Quarantine.KEPT + 2);
+        assertThat(Directories.list(directory)).hasSize(Quarantine.KEPT + 2);
     }
 
     @Test
-    void aFolderThatIsNotThereYetHoldsNothingOld() throws IOException {
-        Quarantine.deleteOld(folder.resolve("current"));
+    void aMissingDirectoryIsIgnored() throws IOException {
+        Quarantine.deleteOld(directory.resolve("current"));
 
-        assertThat(folder.resolve("current")).doesNotExist();
+        assertThat(directory.resolve("current")).doesNotExist();
     }
 
     private Path write(String name, long seconds) throws IOException {
-        Path file = Files.writeString(folder.resolve(name), "content");
+        Path file = Files.writeString(directory.resolve(name), "content");
         Files.setLastModifiedTime(file, FileTime.fromMillis(seconds * 1_000));
         return file;
     }

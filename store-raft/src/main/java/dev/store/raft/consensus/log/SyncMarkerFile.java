@@ -20,16 +20,16 @@ import org.slf4j.LoggerFactory;
  * acknowledged. Ratis syncs several entries at once when they arrive faster than the disk syncs, as on a follower that
  * catches up. A single entry needs no marker.
  */
-final class SyncNote {
-    private static final Logger LOG = LoggerFactory.getLogger(SyncNote.class);
+final class SyncMarkerFile {
+    private static final Logger LOG = LoggerFactory.getLogger(SyncMarkerFile.class);
     private static final String FILE = "SYNCING";
     /**
      * The fixed size of the marker, so that a write replaces all of the previous one. It is smaller than a disk sector.
      */
     private static final int BYTES = 64;
 
-    private final Path logFolder;
-    private Range noted;
+    private final Path logDirectory;
+    private Range recorded;
 
     /** The entries with {@code after < index <= through}. */
     record Range(long after, long through) {
@@ -40,9 +40,9 @@ final class SyncNote {
         }
     }
 
-    SyncNote(Path logFolder) {
-        this.logFolder = logFolder;
-        this.noted = read(logFolder);
+    SyncMarkerFile(Path logDirectory) {
+        this.logDirectory = logDirectory;
+        this.recorded = read(logDirectory);
     }
 
     /**
@@ -51,21 +51,21 @@ final class SyncNote {
      * @param synced the last index that is already synced
      * @param written the last index that this sync covers
      */
-    void before(long synced, long written) {
+    void beforeSync(long synced, long written) {
         boolean several = written - synced > 1;
         // If the log was truncated and continues from a lower index, the recorded range no longer applies.
-        if (several || written <= noted.through()) {
-            note(several ? new Range(synced, written) : Range.NONE);
+        if (several || written <= recorded.through()) {
+            write(several ? new Range(synced, written) : Range.NONE);
         }
     }
 
-    private void note(Range range) {
-        if (range.equals(noted)) {
+    private void write(Range range) {
+        if (range.equals(recorded)) {
             return;
         }
         String text = range.after() + " " + range.through();
         String line = text + " " + checksum(text);
-        Path file = logFolder.resolve(FILE);
+        Path file = logDirectory.resolve(FILE);
         byte[] padded = (line + " ".repeat(Math.max(0, BYTES - line.length()))).getBytes(StandardCharsets.US_ASCII);
         try {
             boolean isNew = !Files.exists(file);
@@ -74,9 +74,9 @@ final class SyncNote {
                 open.force(false);
             }
             if (isNew) {
-                Directories.syncOne(logFolder);
+                Directories.syncOne(logDirectory);
             }
-            noted = range;
+            recorded = range;
         } catch (IOException e) {
             // Either the log write fails too, or a torn write of these entries is later refused like any other damage.
             LOG.warn("{}: cannot write the file: {}", file, e.toString());
@@ -84,9 +84,9 @@ final class SyncNote {
     }
 
     /** Reads the recorded range; {@link Range#NONE} if the marker is missing or invalid. */
-    static Range read(Path logFolder) {
+    static Range read(Path logDirectory) {
         try {
-            String[] words = Files.readString(logFolder.resolve(FILE), StandardCharsets.US_ASCII)
+            String[] words = Files.readString(logDirectory.resolve(FILE), StandardCharsets.US_ASCII)
                     .strip()
                     .split(" ", -1);
             return words.length == 3 && words[2].equals(checksum(words[0] + " " + words[1]))

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
  * Refuses a log that ends before an index that this member once had, for example because its files were deleted. Such a
  * member has lost its record of votes and acknowledged entries.
  */
-public final class LogEnd {
+public final class LogEndCheck {
     private static final Pattern CLOSED_FILE = Pattern.compile("log_\\d+-(\\d+)");
 
-    private LogEnd() {}
+    private LogEndCheck() {}
 
     /**
      * Checks that the log reaches the recorded commit index. This runs before Ratis starts, because a started member
@@ -34,7 +34,7 @@ public final class LogEnd {
                 reached = Math.max(reached, Long.parseLong(closed.group(1)));
             }
         }
-        require(options, "this member has recorded commit", CommitIndexNote.read(options.dataDirectory()), reached);
+        require(options, "this member has recorded commit", CommitIndexMarkerFile.read(options.dataDirectory()), reached);
     }
 
     /** Throws if a previously known index is beyond the end of the log and the snapshots. */

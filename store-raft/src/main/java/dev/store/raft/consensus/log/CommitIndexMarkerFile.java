@@ -19,26 +19,26 @@ import org.slf4j.LoggerFactory;
  * waits forever for the entries that this member had acknowledged. The marker is written periodically and is not
  * synced. It may be stale, but it is never ahead of what was synced to the log.
  */
-public final class CommitIndexNote {
-    private static final Logger LOG = LoggerFactory.getLogger(CommitIndexNote.class);
+public final class CommitIndexMarkerFile {
+    private static final Logger LOG = LoggerFactory.getLogger(CommitIndexMarkerFile.class);
     private static final String FILE = "COMMITTED";
 
     private final Path file;
     private final LongSupplier committed;
-    private long noted;
+    private long recorded;
 
     /**
      * @param committed supplies the commit index that this member knows
      */
-    public CommitIndexNote(Path dataFolder, LongSupplier committed) {
-        this.file = dataFolder.resolve(FILE);
+    public CommitIndexMarkerFile(Path dataDirectory, LongSupplier committed) {
+        this.file = dataDirectory.resolve(FILE);
         this.committed = committed;
-        this.noted = read(dataFolder);
+        this.recorded = read(dataDirectory);
     }
 
     /** Reads the commit index from the marker in a data directory; -1 if the marker is missing or invalid. */
-    public static long read(Path dataFolder) {
-        Path file = dataFolder.resolve(FILE);
+    public static long read(Path dataDirectory) {
+        Path file = dataDirectory.resolve(FILE);
         try {
             String[] words = Files.readString(file).strip().split(" ", -1);
             return words.length == 2 && words[1].equals(checksum(words[0])) ? Long.parseLong(words[0]) : -1;
@@ -48,9 +48,9 @@ public final class CommitIndexNote {
     }
 
     /** Writes the current commit index if it has advanced. */
-    public void look() {
+    public void update() {
         long now = committed.getAsLong();
-        if (now <= noted) {
+        if (now <= recorded) {
             return;
         }
         String text = Long.toString(now);
@@ -58,7 +58,7 @@ public final class CommitIndexNote {
         try {
             Files.writeString(temporary, text + " " + checksum(text) + "\n");
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            noted = now;
+            recorded = now;
         } catch (IOException e) {
             LOG.warn("{}: cannot record the commit index: {}", file, e.toString());
         }

@@ -5,7 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /** Tracks the log entries that lagging followers still need from this leader, so that they are not purged. */
-public final class LogNeeds {
+public final class FollowerLogNeeds {
     /** The index for a follower that needs no entries or is unresponsive. */
     public static final long NOTHING = Long.MAX_VALUE;
 
