@@ -9,7 +9,7 @@ import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.datadir.DiskSpace;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.Membership;
-import dev.store.raft.consensus.membership.Voters;
+import dev.store.raft.consensus.membership.VoterStatus;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.read.ReadIndex;
@@ -54,7 +54,7 @@ final class LocalMember implements MemberCalls {
     private final LeaseKeeper leases;
     private final UnaryOperator<List<Long>> renewable;
     private final Membership membership;
-    private final Voters voters;
+    private final VoterStatus voters;
     private final Supplier<List<String>> mayStartEmpty;
     private final Supplier<StatusResponse> status;
 
@@ -88,7 +88,7 @@ final class LocalMember implements MemberCalls {
             LeaseKeeper leases,
             UnaryOperator<List<Long>> renewable,
             Membership membership,
-            Voters voters,
+            VoterStatus voters,
             Supplier<List<String>> mayStartEmpty,
             Supplier<StatusResponse> status) {}
 
@@ -109,12 +109,12 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<MemberTerm> currentTerm() {
-        return CompletableFuture.completedFuture(voters.own());
+        return CompletableFuture.completedFuture(voters.ownTerm());
     }
 
     @Override
     public CompletableFuture<FollowerStatus> followerStatus() {
-        return CompletableFuture.completedFuture(voters.ownFollowing().withMayStartEmpty(mayStartEmpty.get()));
+        return CompletableFuture.completedFuture(voters.ownFollowerStatus().withMayStartEmpty(mayStartEmpty.get()));
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.store.raft.FollowerStatus;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Quorum;
-import dev.store.raft.consensus.membership.Voters;
+import dev.store.raft.consensus.membership.VoterStatus;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.transport.PortProbe;
 import java.io.IOException;
@@ -24,16 +24,16 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
     private static final Logger LOG = LoggerFactory.getLogger(RaftObserver.class);
 
     private final RaftPort raft;
-    private final Voters voters;
+    private final VoterStatus voters;
 
-    RaftObserver(RaftPort raft, Voters voters) {
+    RaftObserver(RaftPort raft, VoterStatus voters) {
         this.raft = raft;
         this.voters = voters;
     }
 
     @Override
     public FollowerStatus own() {
-        return voters.ownFollowing();
+        return voters.ownFollowerStatus();
     }
 
     @Override
@@ -43,7 +43,7 @@ final class RaftObserver implements LeaderFailureDetector.Observer {
 
     @Override
     public CompletableFuture<FollowerStatus> following(String member) {
-        return voters.following(member);
+        return voters.followerStatus(member);
     }
 
     /** Whether a member's Raft port refuses connections, which means that its process has exited. */

@@ -14,7 +14,7 @@ import dev.store.raft.consensus.membership.FounderRules;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.membership.MembershipUpkeep;
 import dev.store.raft.consensus.membership.VoterProbe;
-import dev.store.raft.consensus.membership.Voters;
+import dev.store.raft.consensus.membership.VoterStatus;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.read.AppliedIndex;
@@ -125,9 +125,9 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
         this.raft = new RaftPort(options, raftDirectory, appenders, machine, parts.members());
         Duration electionMax = options.timings().electionMax();
-        Voters voters = new Voters(raft::division, raft.endpoints());
+        VoterStatus voters = new VoterStatus(raft::division, raft.endpoints());
         this.readIndex = new ReadIndex(
-                raft.id(), this::lead, voters::standing, this::commitNoOp, timer, replies, electionMax);
+                raft.id(), this::lead, voters::currentTerm, this::commitNoOp, timer, replies, electionMax);
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
         this.restored = new RestoredCluster(
                 options, parts.clock(), () -> holder.with(Keyspace::incarnation).clusterId());
@@ -142,7 +142,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.local = newLocalMember(voters);
         this.leader = new LeaderRouter(raft::division, leadership, local, raft.endpoints(), timer);
         this.linearizableReads = new LinearizableReads(
-                () -> leader.callOnce(member -> member.readIndex(voters.own())),
+                () -> leader.callOnce(member -> member.readIndex(voters.ownTerm())),
                 applied,
                 timer,
                 LinearizableReads.OVERTAKEN_AFTER);
@@ -154,7 +154,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 leadership, this::stillLeads, parts.leases(), proposer, caughtUpMembers, status, failureDetector));
     }
 
-    private LocalMember newLocalMember(Voters voters) {
+    private LocalMember newLocalMember(VoterStatus voters) {
         return new LocalMember(new LocalMember.Parts(
                 proposer,
                 disk,

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DuplicateMemberCheck {
     /** The timeout of the check, which may delay startup. It is longer than a GC pause. */
-    static final Duration LIMIT = Duration.ofMillis(1_500);
+    static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
     private final KnownEndpoints endpoints;
 
@@ -27,7 +27,7 @@ final class DuplicateMemberCheck {
      * Fails with {@link ErrorCode#MEMBER_EXISTS} if the member responds at an address. Otherwise it completes, at the
      * latest at the timeout.
      */
-    CompletableFuture<Void> requireNot(String id, String clientEndpoint) {
+    CompletableFuture<Void> requireNotRunning(String id, String clientEndpoint) {
         MemberTerm none = new MemberTerm("", 0);
         CompletableFuture<MemberTerm> standing;
         try {
@@ -37,10 +37,10 @@ final class DuplicateMemberCheck {
         }
         // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC client.
         return standing.copy()
-                .completeOnTimeout(none, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(none, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> none)
-                .thenAccept(answer -> {
-                    if (answer.member().equals(id)) {
+                .thenAccept(response -> {
+                    if (response.member().equals(id)) {
                         throw found(id, clientEndpoint);
                     }
                 });

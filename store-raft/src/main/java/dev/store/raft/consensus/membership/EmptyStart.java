@@ -78,12 +78,12 @@ public final class EmptyStart {
     }
 
     /** Blocks Raft traffic if nothing is decided yet. Must run before the Raft port opens. */
-    void guard(FounderGate gate) {
+    void guard(FounderGate founderGuard) {
         if (isUndecided()) {
-            gate.close(options.groupId());
+            founderGuard.close(options.groupId());
         }
         if (verdict == Verdict.INCONCLUSIVE) {
-            gate.noteClusterExists();
+            founderGuard.noteClusterExists();
         }
     }
 
@@ -92,22 +92,22 @@ public final class EmptyStart {
     }
 
     /** Asks again. Called periodically while {@link #isUndecided}; may block. */
-    void look(RaftPort raft) {
-        FounderGate gate = raft.recipientCheck().founderGate();
-        if (!gate.clusterExists()) {
+    void poll(RaftPort raft) {
+        FounderGate founderGuard = raft.recipientCheck().founderGate();
+        if (!founderGuard.clusterExists()) {
             noClusterSeenAtNanos = System.nanoTime();
         }
         Verdict found = verdict;
-        if (gate.isClosed() && (gate.clusterExists() || elapsed(askedAtNanos, IDLE_INTERVAL))) {
+        if (founderGuard.isClosed() && (founderGuard.clusterExists() || elapsed(askedAtNanos, IDLE_INTERVAL))) {
             found = ask();
         }
         // While Raft traffic is blocked, a node has a log only if it won the first election.
         boolean hasLog = raft.division().getInfo().isAlive()
                 && raft.division().getRaftLog().getNextIndex() > 0;
-        if (found == Verdict.FOUNDER || !gate.isClosed() || hasLog) {
-            gate.open();
+        if (found == Verdict.FOUNDER || !founderGuard.isClosed() || hasLog) {
+            founderGuard.open();
             verdict = Verdict.FOUNDER;
-        } else if ((found == Verdict.REPLACEMENT || elapsed(noClusterSeenAtNanos, DECISION_TIMEOUT)) && gate.retire()) {
+        } else if ((found == Verdict.REPLACEMENT || elapsed(noClusterSeenAtNanos, DECISION_TIMEOUT)) && founderGuard.retire()) {
             try {
                 becomeReplacement();
             } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class EmptyStart {
             verdict = Verdict.REPLACEMENT;
             restart.accept("member \"" + options.self().name() + "\" has taken a new id to join as a replacement");
         } else if (found == Verdict.INCONCLUSIVE) {
-            gate.noteClusterExists();
+            founderGuard.noteClusterExists();
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Asks a joining node for its Raft id, which only its data directory holds. */
 final class JoinerProbe {
     /** How long to retry, because a node that has just started may not be listening yet. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final long PAUSE_MS = 100;
 
@@ -29,7 +29,7 @@ final class JoinerProbe {
     /** Completes with the node's Raft id, or fails with {@link ErrorCode#LEARNER_NOT_READY}. Never throws. */
     CompletableFuture<RaftPeerId> id(PeerAddress joiner) {
         CompletableFuture<RaftPeerId> id = new CompletableFuture<>();
-        ask(joiner, System.nanoTime() + PATIENCE.toNanos(), id);
+        ask(joiner, System.nanoTime() + TIMEOUT.toNanos(), id);
         return id;
     }
 
@@ -42,9 +42,9 @@ final class JoinerProbe {
         }
         // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC client.
         long left = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
-        var unused = standing.copy().orTimeout(left, TimeUnit.MILLISECONDS).whenComplete((answer, failure) -> {
+        var unused = standing.copy().orTimeout(left, TimeUnit.MILLISECONDS).whenComplete((response, failure) -> {
             if (failure == null) {
-                found(joiner, answer.member(), id);
+                found(joiner, response.member(), id);
             } else if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS) < deadline) {
                 CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS)
                         .execute(() -> ask(joiner, deadline, id));

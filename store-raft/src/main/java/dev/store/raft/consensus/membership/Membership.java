@@ -43,8 +43,8 @@ public final class Membership {
     private final VoterProbe probe;
     private final JoinerProbe joiners;
     private final Reconfiguration reconfiguration;
-    private final AtomicBoolean relisting = new AtomicBoolean();
-    private final long silentAfterMs;
+    private final AtomicBoolean updatingAddresses = new AtomicBoolean();
+    private final long unresponsiveAfterMs;
     private final long transferTimeoutMs;
 
     public Membership(
@@ -52,13 +52,13 @@ public final class Membership {
             Appenders appenders,
             VoterProbe probe,
             ReplicaOptions.Timings timings,
-            Runnable appendNothing) {
+            Runnable appendNoOp) {
         this.raft = raft;
         this.appenders = appenders;
         this.probe = probe;
         this.joiners = probe.joiners();
-        this.reconfiguration = new Reconfiguration(raft, appenders, probe, timings.electionMax(), appendNothing);
-        this.silentAfterMs = 2 * timings.electionMax().toMillis();
+        this.reconfiguration = new Reconfiguration(raft, appenders, probe, timings.electionMax(), appendNoOp);
+        this.unresponsiveAfterMs = 2 * timings.electionMax().toMillis();
         this.transferTimeoutMs = Math.max(2_000, 3 * timings.electionMax().toMillis());
     }
 
@@ -88,7 +88,7 @@ public final class Membership {
         }
         requireNew(address, configuration());
         return joiners.id(address).thenCompose(id -> {
-            Configuration now = configuration();
+            ClusterConfiguration now = configuration();
             requireNew(address, now);
             return reconfiguration.set(
                     now,
@@ -99,7 +99,7 @@ public final class Membership {
         });
     }
 
-    private static void requireNew(PeerAddress address, Configuration now) {
+    private static void requireNew(PeerAddress address, ClusterConfiguration now) {
         for (RaftPeer member : now.all()) {
             String name = RaftIds.name(member.getId());
             if (name.equals(address.name())) {
@@ -119,7 +119,7 @@ public final class Membership {
     }
 
     private CompletableFuture<Void> promote(String name) {
-        Configuration now = configuration();
+        ClusterConfiguration now = configuration();
         RaftPeer learner = named(now.learners(), name)
                 .orElseThrow(() -> new StoreException(
                         ErrorCode.MEMBER_NOT_FOUND,
@@ -128,13 +128,13 @@ public final class Membership {
                                 : "member \"" + name + "\" not found (expected: one of the learners "
                                         + names(now.learners()) + ")"));
         requireReady(learner);
-        Configuration next = now.without(learner).with(RaftPort.as(RaftPeerRole.FOLLOWER, learner));
-        return probe.answering(next.voters()).thenCompose(probed -> {
+        ClusterConfiguration next = now.without(learner).with(RaftPort.as(RaftPeerRole.FOLLOWER, learner));
+        return probe.responsive(next.voters()).thenCompose(probed -> {
             if (!probed.contains(learner.getId().toString())) {
                 throw new StoreException(
                         ErrorCode.LEARNER_NOT_READY,
                         "learner \"" + name + "\" does not respond (expected: a response within "
-                                + VoterProbe.LIMIT.toMillis() + " ms)");
+                                + VoterProbe.TIMEOUT.toMillis() + " ms)");
             }
             requireMajority("with \"" + name + "\"", next.voters(), probed);
             return reconfiguration.set(now, next, "learner \"" + name + "\" did not catch up");
@@ -144,8 +144,8 @@ public final class Membership {
     private void requireReady(RaftPeer learner) {
         FollowerInfo state = follower(learner.getId());
         long committed = raft.division().getRaftLog().getLastCommittedIndex();
-        if (state == null || silent(state) || state.getMatchIndex() + READY_GAP_ENTRIES < committed) {
-            String behind = state == null || silent(state)
+        if (state == null || unresponsive(state) || state.getMatchIndex() + READY_GAP_ENTRIES < committed) {
+            String behind = state == null || unresponsive(state)
                     ? "does not respond"
                     : "has " + state.getMatchIndex() + " of " + committed + " log entries";
             throw new StoreException(
@@ -156,18 +156,18 @@ public final class Membership {
     }
 
     private CompletableFuture<Void> remove(String name) {
-        Configuration now = configuration();
+        ClusterConfiguration now = configuration();
         if (named(now.all(), name).isEmpty()
                 && reconfiguration.cancelIf(
                         adding -> RaftIds.name(adding.joiner().getId()).equals(name), "its removal")) {
             return CompletableFuture.completedFuture(null);
         }
         RaftPeer gone = named(now.all(), name).orElseThrow(() -> notFound(name, now.all()));
-        Configuration next = now.without(gone);
+        ClusterConfiguration next = now.without(gone);
         if (now.learners().contains(gone)) {
             return reconfiguration.set(now, next, "the change was not accepted");
         }
-        return probe.answering(next.voters()).thenCompose(probed -> {
+        return probe.responsive(next.voters()).thenCompose(probed -> {
             requireMajority("without \"" + name + "\"", next.voters(), probed);
             if (gone.getId().equals(raft.self())) {
                 // The next leader removes this member when the caller retries.
@@ -186,7 +186,7 @@ public final class Membership {
 
     private void finish(CompletableFuture<Void> change) {
         var unused = change.whenComplete((done, failure) -> {
-            relisting.set(false);
+            updatingAddresses.set(false);
             if (failure != null) {
                 LOG.info(
                         "cannot update the members' addresses in the configuration, will retry: {}",
@@ -214,7 +214,7 @@ public final class Membership {
         }
         CompletableFuture<Void> alone = now.client().equals(to.client())
                 ? CompletableFuture.completedFuture(null)
-                : new DuplicateMemberCheck(raft.endpoints()).requireNot(move.getId(), now.client());
+                : new DuplicateMemberCheck(raft.endpoints()).requireNotRunning(move.getId(), now.client());
         return alone.thenRun(() -> raft.endpoints().told(member, to));
     }
 
@@ -226,17 +226,17 @@ public final class Membership {
      * (RaftConfigurationImpl.hasNoChange). So all priorities are changed together, which favors no member, and are then
      * changed back.
      */
-    void relist() {
-        Configuration now = configuration();
+    void updateAddresses() {
+        ClusterConfiguration now = configuration();
         boolean right = now.all().stream()
                 .allMatch(peer ->
                         peer.getPriority() == 0 && raft.endpoints().toldOf(peer).equals(Endpoints.of(peer)));
-        if (right || !relisting.compareAndSet(false, true)) {
+        if (right || !updatingAddresses.compareAndSet(false, true)) {
             return;
         }
         int priority = now.all().stream().allMatch(peer -> peer.getPriority() == 0) ? 1 : 0;
         UnaryOperator<RaftPeer> there = peer -> raft.endpoints().toldOf(peer).of(peer, priority);
-        Configuration next = new Configuration(
+        ClusterConfiguration next = new ClusterConfiguration(
                 now.voters().stream().map(there).toList(),
                 now.learners().stream().map(there).toList());
         LOG.info("updating the members' addresses in the configuration: {}", next.all());
@@ -248,17 +248,17 @@ public final class Membership {
      * nothing could be committed any more, not even the next membership change.
      */
     private void requireMajority(String change, List<RaftPeer> voters, Set<String> probed) {
-        List<String> answering = new ArrayList<>();
-        List<String> silent = new ArrayList<>();
+        List<String> responsive = new ArrayList<>();
+        List<String> unresponsive = new ArrayList<>();
         for (RaftPeer peer : voters) {
             RaftPeerId id = peer.getId();
-            boolean replicates = id.equals(raft.self()) || answers(id);
-            (replicates && probed.contains(id.toString()) ? answering : silent).add(RaftIds.name(id));
+            boolean replicates = id.equals(raft.self()) || isResponsive(id);
+            (replicates && probed.contains(id.toString()) ? responsive : unresponsive).add(RaftIds.name(id));
         }
-        if (2 * answering.size() <= voters.size()) {
+        if (2 * responsive.size() <= voters.size()) {
             throw new StoreException(
                     ErrorCode.UNSAFE_MEMBERSHIP,
-                    change + " the voters would be " + answering + ", which respond, and " + silent
+                    change + " the voters would be " + responsive + ", which respond, and " + unresponsive
                             + ", which do not (expected: a majority that responds)");
         }
     }
@@ -273,13 +273,13 @@ public final class Membership {
             if (target.equals(raft.self())) {
                 return CompletableFuture.completedFuture(RaftIds.name(target));
             }
-            if (!answers(target)) {
+            if (!isResponsive(target)) {
                 throw new StoreException(
                         ErrorCode.NOT_READY,
                         "leadership was not transferred: \"" + RaftIds.name(target)
                                 + "\" does not respond to the leader; choose another voter");
             }
-            reconfiguration.makeWay(any -> true, "a leadership transfer");
+            reconfiguration.preempt(any -> true, "a leadership transfer");
             if (!raft.division().getRaftConf().getPreviousPeers().isEmpty()) {
                 throw reconfiguration.busy();
             }
@@ -317,7 +317,7 @@ public final class Membership {
     private RaftPeerId best() {
         return configuration().voters().stream()
                 .map(RaftPeer::getId)
-                .filter(id -> !id.equals(raft.self()) && answers(id))
+                .filter(id -> !id.equals(raft.self()) && isResponsive(id))
                 .max(Comparator.<RaftPeerId>comparingLong(id -> Optional.ofNullable(follower(id))
                                 .map(FollowerInfo::getMatchIndex)
                                 .orElse(-1L))
@@ -352,17 +352,17 @@ public final class Membership {
         return appender == null ? null : appender.getFollower();
     }
 
-    boolean answers(RaftPeerId id) {
+    boolean isResponsive(RaftPeerId id) {
         FollowerInfo state = follower(id);
-        return state != null && !silent(state);
+        return state != null && !unresponsive(state);
     }
 
-    private boolean silent(FollowerInfo state) {
-        return state.getLastRpcResponseTime().elapsedTimeMs() > silentAfterMs;
+    private boolean unresponsive(FollowerInfo state) {
+        return state.getLastRpcResponseTime().elapsedTimeMs() > unresponsiveAfterMs;
     }
 
-    private Configuration configuration() {
-        return Configuration.of(raft.division().getRaftConf());
+    private ClusterConfiguration configuration() {
+        return ClusterConfiguration.of(raft.division().getRaftConf());
     }
 
     private static StoreException notFound(String name, List<RaftPeer> expected) {

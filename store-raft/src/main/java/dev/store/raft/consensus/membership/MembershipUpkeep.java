@@ -24,12 +24,12 @@ public final class MembershipUpkeep {
     private final RaftPort raft;
     private final EmptyStart emptyStart;
     private final Relocation relocation;
-    private final ReplacedMembers replaced;
-    private final QuorumLoss missing;
+    private final MemberReplacer replaced;
+    private final QuorumLossDiagnosis missing;
     private final Membership membership;
     private final Leadership leadership;
     /** Runs tasks that may block on responses from members. */
-    private final ScheduledExecutorService asking;
+    private final ScheduledExecutorService executor;
 
     public MembershipUpkeep(
             ReplicaOptions options,
@@ -40,11 +40,11 @@ public final class MembershipUpkeep {
         this.raft = raft;
         this.emptyStart = emptyStart;
         this.relocation = new Relocation(options, raft, raft.endpoints());
-        this.replaced = new ReplacedMembers(raft, membership);
-        this.missing = new QuorumLoss(raft, new Voters(raft::division, raft.endpoints()), options.self());
+        this.replaced = new MemberReplacer(raft, membership);
+        this.missing = new QuorumLossDiagnosis(raft, new VoterStatus(raft::division, raft.endpoints()), options.self());
         this.membership = membership;
         this.leadership = leadership;
-        this.asking = Executors.newSingleThreadScheduledExecutor(
+        this.executor = Executors.newSingleThreadScheduledExecutor(
                 new NamedThreads("members-" + options.self().name()));
     }
 
@@ -54,26 +54,26 @@ public final class MembershipUpkeep {
      * @throws ReplicaException if it is; this node must then not contact the other members
      */
     public void beforeStart() {
-        relocation.requireNoTwin();
+        relocation.requireNoDuplicate();
         emptyStart.guard(raft.recipientCheck().founderGate());
     }
 
     /** Starts the periodic tasks, after Ratis has started and read the configuration. */
     public void start() {
         relocation.started();
-        var unused = asking.scheduleWithFixedDelay(this::look, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
+        var unused = executor.scheduleWithFixedDelay(this::check, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
         decideSoon();
     }
 
     private void decideSoon() {
-        if (emptyStart.isUndecided() && !asking.isShutdown()) {
-            var unused = asking.schedule(this::decide, UNDECIDED_EVERY_MS, TimeUnit.MILLISECONDS);
+        if (emptyStart.isUndecided() && !executor.isShutdown()) {
+            var unused = executor.schedule(this::decide, UNDECIDED_EVERY_MS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void decide() {
         try {
-            emptyStart.look(raft);
+            emptyStart.poll(raft);
         } catch (RuntimeException e) {
             LOG.warn("cannot decide whether this node replaces a member", e);
         }
@@ -91,12 +91,12 @@ public final class MembershipUpkeep {
     }
 
     public void close() {
-        asking.shutdownNow();
+        executor.shutdownNow();
     }
 
-    private void look() {
+    private void check() {
         try {
-            relocation.look();
+            relocation.check();
             OwnMembership.restoreLearnerRole(raft.division());
             if (raft.division().getInfo().getLeaderId() == null) {
                 raft.members().stream()
@@ -104,12 +104,12 @@ public final class MembershipUpkeep {
                         .filter(id -> !id.equals(raft.self()))
                         .forEach(raft.routes()::redial);
             }
-            missing.look();
+            missing.check();
             if (leadership.leading()) {
-                membership.relist();
-                replaced.look();
+                membership.updateAddresses();
+                replaced.check();
             } else {
-                replaced.forget();
+                replaced.clear();
             }
         } catch (RuntimeException | Error e) {
             // Catch errors too, because the executor would stop repeating the task.

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Changes the Raft configuration on the leader, one change at a time.
  *
  * <p>A change that adds a member starts with a {@link Staging} phase, which can take minutes. It is aborted if the new member
- * stops responding. A replacement is also aborted in favor of any other change; {@link ReplacedMembers} starts it again.
+ * stops responding. A replacement is also aborted in favor of any other change; {@link MemberReplacer} starts it again.
  *
  * <p>Ratis 3.3.0 may give up on a new member that has not responded for three election timeouts
  * (LeaderStateImpl.checkProgress). On a busy machine a process needs longer for its first response, so the change is retried
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
-    private static final int MOST_TRIES = 4;
+    private static final int MAX_ATTEMPTS = 4;
     private static final long KEEP_MOVING_MS = 1_000;
     private static final Duration MIN_RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     /** How long no replacement starts after another request, so that the request does not lose a race against it. */
@@ -50,29 +50,29 @@ final class Reconfiguration {
     private final RaftPort raft;
     private final Appenders appenders;
     private final VoterProbe probe;
-    private final Runnable appendNothing;
+    private final Runnable appendNoOp;
     private final Duration responseTimeout;
     private final AtomicReference<@Nullable Staging> staging = new AtomicReference<>();
     private long noReplacementBeforeNanos = System.nanoTime();
 
     Reconfiguration(
-            RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNothing) {
+            RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNoOp) {
         this.raft = raft;
         this.appenders = appenders;
         this.probe = probe;
-        this.appendNothing = appendNothing;
+        this.appendNoOp = appendNoOp;
         this.responseTimeout = Collections.max(List.of(MIN_RESPONSE_TIMEOUT, electionMax.multipliedBy(3)));
     }
 
     /** Completes when the next configuration is in effect. */
-    CompletableFuture<Void> set(Configuration now, Configuration next, String whyNot) {
+    CompletableFuture<Void> set(ClusterConfiguration now, ClusterConfiguration next, String whyNot) {
         return set(now, next, whyNot, 1);
     }
 
     /**
      * Swaps a member for its successor in a single change, once the successor has caught up.
      *
-     * <p>Synchronized with {@link #makeWay}, which therefore either prevents a replacement or finds it and cancels it.
+     * <p>Synchronized with {@link #preempt}, which therefore either prevents a replacement or finds it and cancels it.
      *
      * @return null if no replacement may start now
      */
@@ -80,7 +80,7 @@ final class Reconfiguration {
         if (staging.get() != null || System.nanoTime() - noReplacementBeforeNanos < 0) {
             return null;
         }
-        Configuration now = Configuration.of(raft.division().getRaftConf());
+        ClusterConfiguration now = ClusterConfiguration.of(raft.division().getRaftConf());
         return once(now, now.without(member).with(successor), "the new node did not respond or did not catch up", true);
     }
 
@@ -95,7 +95,7 @@ final class Reconfiguration {
     }
 
     /** Cancels a matching change, and keeps replacements from starting for a moment. */
-    synchronized void makeWay(Predicate<Staging> matches, String reason) {
+    synchronized void preempt(Predicate<Staging> matches, String reason) {
         noReplacementBeforeNanos = System.nanoTime() + REPLACEMENT_DELAY.toNanos();
         var unused = cancelIf(matches, reason);
     }
@@ -116,18 +116,18 @@ final class Reconfiguration {
                         + "`");
     }
 
-    private CompletableFuture<Void> set(Configuration now, Configuration next, String whyNot, int tries) {
-        makeWay(Staging::isReplacement, "another membership change");
+    private CompletableFuture<Void> set(ClusterConfiguration now, ClusterConfiguration next, String whyNot, int tries) {
+        preempt(Staging::isReplacement, "another membership change");
         return once(now, next, whyNot, false).exceptionallyCompose(failure -> {
             Throwable refusal = failure instanceof CompletionException ? failure.getCause() : failure;
             List<RaftPeer> joining = next.notIn(now);
-            if (tries == MOST_TRIES
+            if (tries == MAX_ATTEMPTS
                     || joining.size() != 1
                     || refusal == null
                     || !(refusal.getCause() instanceof ReconfigurationTimeoutException)) {
                 return CompletableFuture.failedFuture(failure);
             }
-            return lives(joining.get(0)).thenCompose(living -> {
+            return isAlive(joining.get(0)).thenCompose(living -> {
                 if (!living) {
                     return CompletableFuture.failedFuture(failure);
                 }
@@ -140,14 +140,14 @@ final class Reconfiguration {
     }
 
     /** Whether a new member responds to RPCs and listens on its Raft port. */
-    private CompletableFuture<Boolean> lives(RaftPeer member) {
-        return probe.answering(List.of(member))
+    private CompletableFuture<Boolean> isAlive(RaftPeer member) {
+        return probe.responsive(List.of(member))
                 .thenApplyAsync(answering ->
                         answering.contains(member.getId().toString()) && !PortProbe.refuses(member.getAddress()));
     }
 
-    private CompletableFuture<Void> once(Configuration now, Configuration next, String whyNot, boolean replacement) {
-        if (!Configuration.of(raft.division().getRaftConf()).sameAs(now)) {
+    private CompletableFuture<Void> once(ClusterConfiguration now, ClusterConfiguration next, String whyNot, boolean replacement) {
+        if (!ClusterConfiguration.of(raft.division().getRaftConf()).sameAs(now)) {
             return CompletableFuture.failedFuture(new StoreException(
                     ErrorCode.MEMBERSHIP_BUSY, "a concurrent membership change came first; nothing was changed"));
         }
@@ -175,7 +175,7 @@ final class Reconfiguration {
         // Ratis completes the reply while it holds the server's lock. A retry on that thread would wait for a thread of
         // Ratis
         // that needs the same lock.
-        return reply.handleAsync((answer, failure) -> {
+        return reply.handleAsync((response, failure) -> {
             if (started != null) {
                 staging.compareAndSet(started, null);
                 if (started.cancelReason() != null) {
@@ -185,7 +185,7 @@ final class Reconfiguration {
                                     + started.cancelReason() + "; nothing was changed");
                 }
             }
-            Throwable problem = failure != null ? failure : answer.getException();
+            Throwable problem = failure != null ? failure : response.getException();
             if (problem != null) {
                 throw error(problem, atOnce, whyNot);
             }
@@ -204,7 +204,7 @@ final class Reconfiguration {
             CompletableFuture.delayedExecutor(KEEP_MOVING_MS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
                         if (!change.isDone()) {
-                            appendNothing.run();
+                            appendNoOp.run();
                             keepMoving(change, started);
                             if (started != null && started.isStuck(responseTimeout) && !change.isDone()) {
                                 var unused = started.abort(null);

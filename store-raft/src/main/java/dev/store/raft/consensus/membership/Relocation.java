@@ -52,7 +52,7 @@ final class Relocation {
     /** Used by one thread once the member is running. */
     private boolean moved;
 
-    private @Nullable OwnEndpoints noted;
+    private @Nullable OwnEndpointsFile saved;
 
     Relocation(ReplicaOptions options, RaftPort raft, KnownEndpoints endpoints) {
         this.options = options;
@@ -63,11 +63,11 @@ final class Relocation {
                 .findFirst()
                 .map(Endpoints::of)
                 .orElse(Endpoints.of(options.self()));
-        this.listed = OwnEndpoints.listed(options);
+        this.listed = OwnEndpointsFile.listed(options);
         this.before = listed.get(raft.self().toString());
-        this.noted = OwnEndpoints.read(options.dataDirectory());
-        this.elsewhere = before != null && !before.equals(here) && !new OwnEndpoints(here, before).equals(noted);
-        this.moved = elsewhere && (noted != null || settingsAreTold(listed.size()));
+        this.saved = OwnEndpointsFile.read(options.dataDirectory());
+        this.elsewhere = before != null && !before.equals(here) && !new OwnEndpointsFile(here, before).equals(saved);
+        this.moved = elsewhere && (saved != null || listedFromSettings(listed.size()));
     }
 
     /**
@@ -75,7 +75,7 @@ final class Relocation {
      * version, which has no address file. In those versions, founding members were listed as in their settings, and
      * joined members as the operator typed them.
      */
-    private boolean settingsAreTold(int members) {
+    private boolean listedFromSettings(int members) {
         int set = options.initialMembers().size();
         return set > 1 || (set == 1 && members == 1);
     }
@@ -85,32 +85,32 @@ final class Relocation {
      *
      * @throws ReplicaException if it is, because one of the two data directories is then a copy
      */
-    void requireNoTwin() {
+    void requireNoDuplicate() {
         Endpoints old = before;
         if (old == null) {
             return;
         }
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         if (elsewhere && !old.client().equals(here.client())) {
-            answers.add(
-                    new DuplicateMemberCheck(endpoints).requireNot(raft.self().toString(), old.client()));
+            responses.add(
+                    new DuplicateMemberCheck(endpoints).requireNotRunning(raft.self().toString(), old.client()));
         }
         // An address that the operator typed may differ permanently from the one in the settings.
         Endpoints reached = moved ? here : old;
         listed.forEach((id, place) -> {
             if (!id.equals(raft.self().toString())) {
-                answers.add(tell(endpoints.exactlyAt(set(id).orElse(place).client()), reached));
+                responses.add(announce(endpoints.exactlyAt(set(id).orElse(place).client()), reached));
             }
         });
-        long deadline = System.nanoTime() + DuplicateMemberCheck.LIMIT.toNanos();
-        for (CompletableFuture<Void> answer : answers) {
-            requireNoTwin(answer, deadline);
+        long deadline = System.nanoTime() + DuplicateMemberCheck.TIMEOUT.toNanos();
+        for (CompletableFuture<Void> response : responses) {
+            requireNoDuplicate(response, deadline);
         }
     }
 
-    private void requireNoTwin(CompletableFuture<Void> answer, long deadline) {
+    private void requireNoDuplicate(CompletableFuture<Void> response, long deadline) {
         try {
-            answer.copy().get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            response.copy().get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             StoreException failure = GrpcErrors.fromGrpc(e);
             if (failure.code() == ErrorCode.MEMBER_EXISTS) {
@@ -150,15 +150,15 @@ final class Relocation {
                 set(member.getId().toString()).ifPresent(place -> endpoints.supposed(member, place));
             }
         }
-        look();
+        check();
     }
 
     /** Updates the addresses of all members. One thread calls this several times a second. */
-    void look() {
+    void check() {
         List<RaftPeer> members = raft.members();
         for (RaftPeer member : members) {
             if (member.getId().equals(raft.self())) {
-                lookAtSelf(member, members);
+                checkOwnAddress(member, members);
             }
         }
         endpoints.look(members);
@@ -169,22 +169,22 @@ final class Relocation {
         }
     }
 
-    private void lookAtSelf(RaftPeer self, List<RaftPeer> members) {
+    private void checkOwnAddress(RaftPeer self, List<RaftPeer> members) {
         Endpoints listed = Endpoints.of(self);
         if (!moved || listed.equals(here)) {
             moved = false;
-            note(new OwnEndpoints(here, listed));
+            save(new OwnEndpointsFile(here, listed));
             return;
         }
         endpoints.told(self, here);
         for (RaftPeer member : members) {
             if (!member.getId().equals(raft.self())) {
-                var unused = tell(endpoints.exactlyAt(endpoints.of(member).client()), here);
+                var unused = announce(endpoints.exactlyAt(endpoints.of(member).client()), here);
             }
         }
     }
 
-    private CompletableFuture<Void> tell(MemberCalls other, Endpoints place) {
+    private CompletableFuture<Void> announce(MemberCalls other, Endpoints place) {
         MoveChange move = MoveChange.newBuilder()
                 .setId(raft.self().toString())
                 .setRaftEndpoint(place.raft())
@@ -194,13 +194,13 @@ final class Relocation {
                 MembershipChange.newBuilder().setMove(move).build());
     }
 
-    private void note(OwnEndpoints now) {
-        if (now.equals(noted)) {
+    private void save(OwnEndpointsFile now) {
+        if (now.equals(saved)) {
             return;
         }
         try {
             now.write(options.dataDirectory());
-            noted = now;
+            saved = now;
         } catch (IOException e) {
             LOG.warn("cannot record the address of this member: {}", e.toString());
         }

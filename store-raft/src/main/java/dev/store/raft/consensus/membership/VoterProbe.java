@@ -19,7 +19,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 public final class VoterProbe {
     /** The timeout of a probe. It is longer than a GC pause, and short enough for an operator to wait for. */
-    static final Duration LIMIT = Duration.ofMillis(1_500);
+    static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
     private final MemberClients members;
     private final RaftPeerId self;
@@ -34,20 +34,20 @@ public final class VoterProbe {
     }
 
     /** Completes within the timeout with the sorted ids of the members that responded. Never fails. */
-    CompletableFuture<Set<String>> answering(Collection<RaftPeer> asked) {
-        Map<String, CompletableFuture<Boolean>> answers = new TreeMap<>();
+    CompletableFuture<Set<String>> responsive(Collection<RaftPeer> asked) {
+        Map<String, CompletableFuture<Boolean>> responses = new TreeMap<>();
         for (RaftPeer peer : asked) {
-            answers.put(peer.getId().toString(), peer.getId().equals(self) ? yes() : ask(peer));
+            responses.put(peer.getId().toString(), peer.getId().equals(self) ? yes() : ask(peer));
         }
-        return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
+        return CompletableFuture.allOf(responses.values().toArray(new CompletableFuture<?>[0]))
                 .thenApply(done -> {
-                    Set<String> answering = new TreeSet<>();
-                    answers.forEach((id, answer) -> {
-                        if (answer.join()) {
-                            answering.add(id);
+                    Set<String> responsive = new TreeSet<>();
+                    responses.forEach((id, response) -> {
+                        if (response.join()) {
+                            responsive.add(id);
                         }
                     });
-                    return answering;
+                    return responsive;
                 });
     }
 
@@ -63,8 +63,8 @@ public final class VoterProbe {
             return CompletableFuture.completedFuture(false);
         }
         // The timeout applies to a derived future, so that it does not complete the one that belongs to the RPC client.
-        return standing.thenApply(answer -> answer.member().equals(id))
-                .completeOnTimeout(false, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        return standing.thenApply(response -> response.member().equals(id))
+                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> false);
     }
 

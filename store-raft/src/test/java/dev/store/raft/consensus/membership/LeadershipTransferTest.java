@@ -17,7 +17,7 @@ class LeadershipTransferTest {
     private static final LeadershipTransfer ANY = new LeadershipTransfer(OLD, TARGET, true, 7);
 
     @Test
-    void electionThatTheOldLeaderWinsAgainIsToBeAskedForAgain() {
+    void aTransferIsRetriedIfTheOldLeaderWinsAgain() {
         assertThatExceptionOfType(StoreException.class)
                 .isThrownBy(() -> NAMED.failed(OLD, 9, "DIFFERENT_LEADER"))
                 .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER))
@@ -28,7 +28,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void electionThatAThirdWinsIsToBeAskedForAgainUnlessAnyOtherWouldDo() {
+    void aTransferIsRetriedIfAThirdMemberWinsUnlessAnyTargetWillDo() {
         assertThatExceptionOfType(StoreException.class)
                 .isThrownBy(() -> NAMED.failed(THIRD, 8, "DIFFERENT_LEADER"))
                 .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER));
@@ -36,12 +36,12 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void targetThatIsFoundLeadingAfterAllHasBeenHandedLeadership() {
+    void aTransferSucceedsIfTheTargetLeadsAfterAll() {
         assertThat(NAMED.failed(TARGET, 8, "TIMED_OUT")).isEqualTo("n2");
     }
 
     @Test
-    void transferThatLedToNoElectionIsNotAskedForAgain() {
+    void aTransferThatCausedNoElectionIsNotRetried() {
         assertThatExceptionOfType(StoreException.class)
                 .isThrownBy(() -> NAMED.failed(OLD, 7, "TIMED_OUT(2s)"))
                 .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY));

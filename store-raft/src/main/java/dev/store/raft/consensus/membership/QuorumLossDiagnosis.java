@@ -22,30 +22,30 @@ import org.slf4j.LoggerFactory;
  * Diagnoses why there is no leader: which voters are unreachable or cannot vote, and what the operator can do about
  * each.
  */
-final class QuorumLoss {
-    private static final Logger LOG = LoggerFactory.getLogger(QuorumLoss.class);
+final class QuorumLossDiagnosis {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumLossDiagnosis.class);
 
     /** How long there must be no leader before it is reported, because a normal election takes a moment. */
-    private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
-    private static final long ANSWER_MS = 1_000;
+    private static final long RESPONSE_MS = 1_000;
 
     private static final String EMPTY =
             "has an empty data directory and cannot vote until a leader has sent it the log; is its node.data"
                     + " the right directory, and is it mounted?";
 
     private final RaftPort raft;
-    private final Voters voters;
+    private final VoterStatus voters;
     private final PeerAddress self;
     /** Used by one thread. */
     private long leaderSeenAt;
 
-    private boolean looked;
+    private boolean checked;
 
     /** The diagnosis in one sentence. Empty if there is a leader or recently was one, or if the cause is unknown. */
     private volatile String reason = "";
 
-    QuorumLoss(RaftPort raft, Voters voters, PeerAddress self) {
+    QuorumLossDiagnosis(RaftPort raft, VoterStatus voters, PeerAddress self) {
         this.raft = raft;
         this.voters = voters;
         this.self = self;
@@ -58,13 +58,13 @@ final class QuorumLoss {
     }
 
     /** Updates the diagnosis. One thread calls this about once a second, and it may block on responses. */
-    void look() {
+    void check() {
         long now = System.nanoTime();
-        if (!looked || raft.division().getInfo().getLeaderId() != null) {
-            looked = true;
+        if (!checked || raft.division().getInfo().getLeaderId() != null) {
+            checked = true;
             leaderSeenAt = now;
             reason = "";
-        } else if (now - leaderSeenAt > PATIENCE_NANOS) {
+        } else if (now - leaderSeenAt > TIMEOUT_NANOS) {
             String found = OwnMembership.isAdmitted(raft.division())
                     ? ask(List.copyOf(raft.division().getRaftConf().getCurrentPeers()))
                     : "waiting to be added to a cluster: store member add " + self.name() + " --client "
@@ -79,22 +79,22 @@ final class QuorumLoss {
     }
 
     private String ask(List<RaftPeer> asked) {
-        Map<RaftPeer, CompletableFuture<Answer>> answers = new LinkedHashMap<>();
+        Map<RaftPeer, CompletableFuture<VoterResponse>> responses = new LinkedHashMap<>();
         asked.stream()
                 .sorted(Comparator.comparing(voter -> voter.getId().toString()))
-                .forEach(voter -> answers.put(voter, ask(voter)));
+                .forEach(voter -> responses.put(voter, ask(voter)));
         // If no voter has a log, this is a new cluster, and all of them may vote.
-        boolean begun = answers.values().stream().anyMatch(answer -> answer.join().lastIndex >= 0);
+        boolean begun = responses.values().stream().anyMatch(response -> response.join().lastIndex >= 0);
         List<String> missing = new ArrayList<>();
-        for (Map.Entry<RaftPeer, CompletableFuture<Answer>> each : answers.entrySet()) {
-            Answer answer = each.getValue().join();
-            if (!answer.leader.isEmpty()) {
-                return "\"" + RaftIds.name(answer.leader)
+        for (Map.Entry<RaftPeer, CompletableFuture<VoterResponse>> each : responses.entrySet()) {
+            VoterResponse response = each.getValue().join();
+            if (!response.leader.isEmpty()) {
+                return "\"" + RaftIds.name(response.leader)
                         + "\" is the leader, but its messages do not arrive here: can it reach "
                         + ownRaftEndpoint() + ", or is another node running as member \""
                         + RaftIds.name(raft.self()) + "\" (store member list)?";
             }
-            String trouble = begun && answer.trouble.isEmpty() && answer.lastIndex < 0 ? EMPTY : answer.trouble;
+            String trouble = begun && response.trouble.isEmpty() && response.lastIndex < 0 ? EMPTY : response.trouble;
             if (!trouble.isEmpty()) {
                 missing.add("\"" + RaftIds.name(each.getKey().getId()) + "\" " + trouble);
             }
@@ -120,19 +120,19 @@ final class QuorumLoss {
      * @param trouble why it cannot help to elect a leader, regardless of its log; empty if it can
      * @param lastIndex the last index in its log; -1 if the log is empty
      */
-    private record Answer(String leader, String trouble, long lastIndex) {}
+    private record VoterResponse(String leader, String trouble, long lastIndex) {}
 
-    private CompletableFuture<Answer> ask(RaftPeer voter) {
+    private CompletableFuture<VoterResponse> ask(RaftPeer voter) {
         if (voter.getId().equals(raft.self())) {
             return CompletableFuture.completedFuture(
-                    new Answer("", "", voters.ownFollowing().lastIndex()));
+                    new VoterResponse("", "", voters.ownFollowerStatus().lastIndex()));
         }
-        return voters.following(voter.getId().toString())
+        return voters.followerStatus(voter.getId().toString())
                 .copy()
-                .orTimeout(ANSWER_MS, TimeUnit.MILLISECONDS)
+                .orTimeout(RESPONSE_MS, TimeUnit.MILLISECONDS)
                 .handle((following, failure) -> failure == null
-                        ? new Answer(following.leader(), trouble(voter, following), following.lastIndex())
-                        : new Answer(
+                        ? new VoterResponse(following.leader(), trouble(voter, following), following.lastIndex())
+                        : new VoterResponse(
                                 "",
                                 "does not respond at "
                                         + raft.endpoints().of(voter).client() + reason(failure),

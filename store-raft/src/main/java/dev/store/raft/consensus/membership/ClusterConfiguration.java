@@ -10,9 +10,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /** The voters and learners of the cluster, before or after a membership change. */
-record Configuration(List<RaftPeer> voters, List<RaftPeer> learners) {
-    static Configuration of(RaftConfiguration configuration) {
-        return new Configuration(
+record ClusterConfiguration(List<RaftPeer> voters, List<RaftPeer> learners) {
+    static ClusterConfiguration of(RaftConfiguration configuration) {
+        return new ClusterConfiguration(
                 List.copyOf(configuration.getCurrentPeers()),
                 List.copyOf(configuration.getCurrentPeers(RaftPeerRole.LISTENER)));
     }
@@ -21,28 +21,28 @@ record Configuration(List<RaftPeer> voters, List<RaftPeer> learners) {
         return Stream.concat(voters.stream(), learners.stream()).toList();
     }
 
-    Configuration with(RaftPeer peer) {
+    ClusterConfiguration with(RaftPeer peer) {
         return peer.getStartupRole() == RaftPeerRole.LISTENER
-                ? new Configuration(
+                ? new ClusterConfiguration(
                         voters,
                         Stream.concat(learners.stream(), Stream.of(peer)).toList())
-                : new Configuration(
+                : new ClusterConfiguration(
                         Stream.concat(voters.stream(), Stream.of(peer)).toList(), learners);
     }
 
-    Configuration without(RaftPeer gone) {
-        return new Configuration(
+    ClusterConfiguration without(RaftPeer gone) {
+        return new ClusterConfiguration(
                 voters.stream().filter(peer -> !isSame(peer, gone)).toList(),
                 learners.stream().filter(peer -> !isSame(peer, gone)).toList());
     }
 
     /** The members that are not in another configuration. */
-    List<RaftPeer> notIn(Configuration other) {
+    List<RaftPeer> notIn(ClusterConfiguration other) {
         Set<RaftPeerId> known = ids(other.all());
         return all().stream().filter(peer -> !known.contains(peer.getId())).toList();
     }
 
-    boolean sameAs(Configuration other) {
+    boolean sameAs(ClusterConfiguration other) {
         return ids(voters).equals(ids(other.voters)) && ids(learners).equals(ids(other.learners));
     }
 

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used by one thread of the leader, except for {@link #names}.
  */
-final class ReplacedMembers {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplacedMembers.class);
-    private static final long ANSWER_MS = 1_000;
+final class MemberReplacer {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReplacer.class);
+    private static final long RESPONSE_MS = 1_000;
 
     private final RaftPort raft;
     private final Membership membership;
@@ -37,16 +37,16 @@ final class ReplacedMembers {
     /** Several replacements take turns, so that one that keeps failing does not block the others. */
     private int attempts;
 
-    ReplacedMembers(RaftPort raft, Membership membership) {
+    MemberReplacer(RaftPort raft, Membership membership) {
         this.raft = raft;
         this.membership = membership;
         this.reconfiguration = membership.reconfiguration();
     }
 
     /** Looks for successors and starts a replacement. Called periodically on the leader; may block. */
-    void look() {
+    void check() {
         List<RaftPeer> unresponsive = raft.members().stream()
-                .filter(member -> !member.getId().equals(raft.self()) && !membership.answers(member.getId()))
+                .filter(member -> !member.getId().equals(raft.self()) && !membership.isResponsive(member.getId()))
                 .toList();
         successors.keySet().retainAll(unresponsive.stream().map(RaftPeer::getId).toList());
         List<RaftPeer> replaceable =
@@ -71,14 +71,14 @@ final class ReplacedMembers {
     }
 
     /** Clears the state, because this member is no longer the leader. */
-    void forget() {
+    void clear() {
         successors.clear();
     }
 
     /** Whether a successor responds at the member's address right now. */
     private boolean findSuccessor(RaftPeer member) {
         String name = RaftIds.name(member.getId());
-        RaftPeerId found = RaftPeerId.valueOf(standing(member).join().member());
+        RaftPeerId found = RaftPeerId.valueOf(currentTerm(member).join().member());
         if (found.equals(member.getId()) || !RaftIds.name(found).equals(name)) {
             return false;
         }
@@ -113,14 +113,14 @@ final class ReplacedMembers {
         });
     }
 
-    private CompletableFuture<MemberTerm> standing(RaftPeer member) {
+    private CompletableFuture<MemberTerm> currentTerm(RaftPeer member) {
         MemberTerm none = new MemberTerm(member.getId().toString(), 0);
         try {
             return raft.endpoints()
                     .exactlyAt(raft.endpoints().of(member).client())
                     .currentTerm()
                     .copy()
-                    .completeOnTimeout(none, ANSWER_MS, TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(none, RESPONSE_MS, TimeUnit.MILLISECONDS)
                     .exceptionally(failure -> none);
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(none);

@@ -16,23 +16,23 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /** Reads the current term and the follower status of this member and of other members. */
-public final class Voters {
+public final class VoterStatus {
     private final Supplier<RaftServer.Division> division;
     private final MemberClients members;
 
-    public Voters(Supplier<RaftServer.Division> division, MemberClients members) {
+    public VoterStatus(Supplier<RaftServer.Division> division, MemberClients members) {
         this.division = division;
         this.members = members;
     }
 
     /** This member's current term. */
-    public MemberTerm own() {
+    public MemberTerm ownTerm() {
         RaftServer.Division raft = division.get();
         return new MemberTerm(raft.getId().toString(), raft.getInfo().getCurrentTerm());
     }
 
     /** This member's follower status. */
-    public FollowerStatus ownFollowing() {
+    public FollowerStatus ownFollowerStatus() {
         RaftServer.Division raft = division.get();
         String member = raft.getId().toString();
         long term = raft.getInfo().getCurrentTerm();
@@ -54,12 +54,12 @@ public final class Voters {
      * Another member's term, sampled after the call. The future fails with {@link StoreException}; the method never
      * throws.
      */
-    public CompletableFuture<MemberTerm> standing(String name) {
+    public CompletableFuture<MemberTerm> currentTerm(String name) {
         return ask(name, MemberCalls::currentTerm);
     }
 
-    /** Another member's follower status, sampled after the call. It fails like {@link #standing}. */
-    public CompletableFuture<FollowerStatus> following(String name) {
+    /** Another member's follower status, sampled after the call. It fails like {@link #currentTerm}. */
+    public CompletableFuture<FollowerStatus> followerStatus(String name) {
         return ask(name, MemberCalls::followerStatus);
     }
 

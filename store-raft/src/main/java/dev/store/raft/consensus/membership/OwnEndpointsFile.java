@@ -25,27 +25,27 @@ import org.jspecify.annotations.Nullable;
  * @param set the addresses in the settings
  * @param listed the addresses in the configuration
  */
-record OwnEndpoints(Endpoints set, Endpoints listed) {
+record OwnEndpointsFile(Endpoints set, Endpoints listed) {
     private static final String FILE = "PLACE";
     /** Ratis' copy of the last applied configuration. */
     private static final String CONFIGURATION = "raft-meta.conf";
 
     /** Reads the file; null if it is missing or invalid. */
-    static @Nullable OwnEndpoints read(Path dataFolder) {
+    static @Nullable OwnEndpointsFile read(Path dataDirectory) {
         try {
-            List<String> lines = Files.readAllLines(dataFolder.resolve(FILE));
+            List<String> lines = Files.readAllLines(dataDirectory.resolve(FILE));
             return lines.size() < 4
                     ? null
-                    : new OwnEndpoints(
+                    : new OwnEndpointsFile(
                             new Endpoints(lines.get(0), lines.get(1)), new Endpoints(lines.get(2), lines.get(3)));
         } catch (IOException e) {
             return null;
         }
     }
 
-    void write(Path dataFolder) throws IOException {
+    void write(Path dataDirectory) throws IOException {
         String text = String.join("\n", set.raft(), set.client(), listed.raft(), listed.client()) + "\n";
-        Directories.writeAtomically(dataFolder.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        Directories.writeAtomically(dataDirectory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
