@@ -8,45 +8,45 @@ package dev.store.raft.consensus.proposal;
  */
 final class IdleDetector {
     /** Under load the next entry comes within this time, so no separate notification is needed. */
-    static final long PATIENCE_NANOS = 2_000_000;
+    static final long IDLE_NANOS = 2_000_000;
 
-    private boolean told = true;
-    private boolean underWay;
+    private boolean notified = true;
+    private boolean inFlight;
     private long expectedEnd;
-    private long ended;
+    private long completed;
     private long took;
 
     /** An entry was submitted to the log. */
     void began(long now) {
-        told = false;
-        underWay = true;
+        notified = false;
+        inFlight = true;
         expectedEnd = now + took;
     }
 
     /** An entry has completed after {@code tookNanos} in flight. */
-    void ended(long now, long tookNanos) {
-        told = false;
-        underWay = false;
-        ended = now;
+    void completed(long now, long tookNanos) {
+        notified = false;
+        inFlight = false;
+        completed = now;
         took = tookNanos;
     }
 
     /** The followers were notified. */
-    void told() {
-        told = true;
+    void notified() {
+        notified = true;
     }
 
     /** Whether a notification is still pending. */
-    boolean hasNews() {
-        return !told;
+    boolean isNotificationPending() {
+        return !notified;
     }
 
     /** The nanoseconds until the notification or the next check is due; 0 or less if the notification is due now. */
     long remaining(long now) {
-        if (underWay) {
+        if (inFlight) {
             // An entry that takes longer than the previous one is polled.
-            return Math.max(PATIENCE_NANOS, expectedEnd + PATIENCE_NANOS - now);
+            return Math.max(IDLE_NANOS, expectedEnd + IDLE_NANOS - now);
         }
-        return ended + PATIENCE_NANOS - now;
+        return completed + IDLE_NANOS - now;
     }
 }

@@ -76,7 +76,7 @@ public final class PendingBatch {
     }
 
     /** Reports the timings of the traced commands. Reports nothing for an entry that was never applied. */
-    void tell(WriteTraceListener observer) {
+    void reportTimings(WriteTraceListener observer) {
         if (committedAt == 0) {
             return;
         }
@@ -100,14 +100,14 @@ public final class PendingBatch {
         if (done.compareAndSet(false, true)) {
             whenDone.accept(this);
             if (results.size() <= FEW) {
-                answer(results);
+                complete(results);
             } else {
-                replies.execute(() -> answer(results));
+                replies.execute(() -> complete(results));
             }
         }
     }
 
-    private void answer(List<CommandResult> results) {
+    private void complete(List<CommandResult> results) {
         for (int i = 0; i < results.size(); i++) {
             waiting.get(i).result().complete(results.get(i));
         }
@@ -115,7 +115,7 @@ public final class PendingBatch {
 
     /** Fails the futures because Ratis has abandoned the entry. Does nothing if the entry was applied. */
     public void failed(String reason) {
-        end(reason, appended);
+        fail(reason, appended);
     }
 
     /**
@@ -123,10 +123,10 @@ public final class PendingBatch {
      * may have been paused before the append, and a submitted request cannot be withdrawn.
      */
     void expired(String reason) {
-        end(reason, true);
+        fail(reason, true);
     }
 
-    private void end(String reason, boolean mayBeApplied) {
+    private void fail(String reason, boolean mayBeApplied) {
         if (done.compareAndSet(false, true)) {
             whenDone.accept(this);
             StoreException error = mayBeApplied

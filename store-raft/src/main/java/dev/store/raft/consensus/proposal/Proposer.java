@@ -54,7 +54,7 @@ public final class Proposer implements AutoCloseable {
     private final Condition work = lock.newCondition();
     private final ArrayDeque<PendingBatch.Waiting> queue = new ArrayDeque<>();
     private final List<PendingBatch> inFlight = new ArrayList<>();
-    private final Pacing pacing = new Pacing();
+    private final BatchLinger linger = new BatchLinger();
     private final IdleDetector idle = new IdleDetector();
     /**
      * The queue length at which the proposer thread must be woken. Waking it for each command while it can do nothing
@@ -227,22 +227,22 @@ public final class Proposer implements AutoCloseable {
     private long nanosToWait(long now) {
         if (queue.isEmpty()) {
             wakeAt = 1;
-            return waitForSilence(now);
+            return waitForIdle(now);
         }
         if (inFlight.size() >= limits.maxInFlight() && leadership.leading()) {
             wakeAt = Integer.MAX_VALUE;
             return UNTIL_WOKEN;
         }
-        wakeAt = pacing.company();
-        return pacing.remaining(queue.size(), now);
+        wakeAt = linger.targetCommands();
+        return linger.remaining(queue.size(), now);
     }
 
     /**
      * Triggers the commit notification when the proposer is idle. This costs nothing under load, because the next
      * command wakes this thread anyway.
      */
-    private long waitForSilence(long now) {
-        timerRests = !idle.hasNews() || followersLearnCommits.getAsBoolean();
+    private long waitForIdle(long now) {
+        timerRests = !idle.isNotificationPending() || followersLearnCommits.getAsBoolean();
         if (timerRests) {
             return UNTIL_WOKEN;
         }
@@ -250,7 +250,7 @@ public final class Proposer implements AutoCloseable {
         if (remaining > 0) {
             return remaining;
         }
-        idle.told();
+        idle.notified();
         settled.run();
         return UNTIL_WOKEN;
     }
@@ -300,15 +300,15 @@ public final class Proposer implements AutoCloseable {
     private void finished(PendingBatch batch) {
         WriteTraceListener observer = traced;
         if (observer != null) {
-            batch.tell(observer);
+            batch.reportTimings(observer);
         }
         lock.lock();
         try {
             inFlight.remove(batch);
             long now = System.nanoTime();
             long took = batch.ageNanos();
-            pacing.ended(batch.commands(), queue.size(), now, took);
-            idle.ended(now, took);
+            linger.completed(batch.commands(), queue.size(), now, took);
+            idle.completed(now, took);
             // A link may have closed since the thread went to sleep without its timer.
             if (!queue.isEmpty() || (timerRests && !followersLearnCommits.getAsBoolean())) {
                 wake();

@@ -11,50 +11,50 @@ class IdleDetectorTest {
     private final IdleDetector idle = new IdleDetector();
 
     @Test
-    void beforeTheFirstEntryThereIsNoNews() {
-        assertThat(idle.hasNews()).isFalse();
+    void noNotificationIsPendingBeforeTheFirstEntry() {
+        assertThat(idle.isNotificationPending()).isFalse();
     }
 
     @Test
-    void itIsTimeToTellWhenNothingFollowedAnEntryForTwoMilliseconds() {
+    void aNotificationIsDueTwoMillisecondsAfterTheLastEntry() {
         idle.began(0);
-        idle.ended(5 * MS, 5 * MS);
-        assertThat(idle.hasNews()).isTrue();
+        idle.completed(5 * MS, 5 * MS);
+        assertThat(idle.isNotificationPending()).isTrue();
         assertThat(idle.remaining(6 * MS)).isEqualTo(MS);
         assertThat(idle.remaining(7 * MS)).isZero();
     }
 
     @Test
-    void whatWasToldIsNoNews() {
+    void aNotificationIsNotRepeated() {
         idle.began(0);
-        idle.ended(MS, MS);
-        idle.told();
-        assertThat(idle.hasNews()).isFalse();
+        idle.completed(MS, MS);
+        idle.notified();
+        assertThat(idle.isNotificationPending()).isFalse();
     }
 
     @Test
-    void thatTheNextEntryIsUnderWayIsNoSilence() {
+    void anEntryInFlightIsNotIdleTime() {
         idle.began(0);
-        idle.ended(MS, MS);
+        idle.completed(MS, MS);
         idle.began(2 * MS);
         assertThat(idle.remaining(60 * MS)).isPositive();
     }
 
     @Test
-    void theEndOfAnEntryIsExpectedWhenItTakesAsLongAsTheLastOne() {
+    void anEntryIsExpectedToTakeAsLongAsTheLastOne() {
         idle.began(0);
-        idle.ended(5 * MS, 5 * MS);
+        idle.completed(5 * MS, 5 * MS);
         idle.began(10 * MS);
         assertThat(idle.remaining(10 * MS)).isEqualTo(7 * MS);
     }
 
     @Test
-    void anEntryThatEndsAfterItsNewsWasToldIsNewsAgain() {
+    void anEntryThatCompletesAfterANotificationNeedsAnother() {
         idle.began(0);
         idle.began(MS);
-        idle.ended(2 * MS, 2 * MS);
-        idle.told();
-        idle.ended(9 * MS, 8 * MS);
-        assertThat(idle.hasNews()).isTrue();
+        idle.completed(2 * MS, 2 * MS);
+        idle.notified();
+        idle.completed(9 * MS, 8 * MS);
+        assertThat(idle.isNotificationPending()).isTrue();
     }
 }

@@ -76,7 +76,7 @@ class ProposerTest {
     }
 
     @Test
-    void commandsThatComeWhileAnEntryIsUnderWayShareTheNextOne() throws Exception {
+    void commandsThatArriveWhileAnEntryIsInFlightShareTheNextOne() throws Exception {
         var unused = proposer.propose(put);
         PendingBatch first = nextEntry();
         List<CompletableFuture<CommandResult>> others = new ArrayList<>();
@@ -93,7 +93,7 @@ class ProposerTest {
     }
 
     @Test
-    void whoComesAfterASilenceIsProposedAtOnce() throws Exception {
+    void firstCommandAfterIdlePeriodIsProposedAtOnce() throws Exception {
         for (int i = 0; i < 3; i++) {
             CompletableFuture<CommandResult> result = proposer.propose(put);
             end(nextEntry());
@@ -102,7 +102,7 @@ class ProposerTest {
     }
 
     @Test
-    void whenNothingFollowsAnEntryThatIsToldOnce() throws Exception {
+    void anIdlePeriodTriggersOneCommitNotification() throws Exception {
         for (int i = 0; i < 3; i++) {
             var unused = proposer.propose(put);
             end(nextEntry());
@@ -112,7 +112,7 @@ class ProposerTest {
     }
 
     @Test
-    void aFollowerWhoseLinkClosesDuringAnEntryIsToldOfTheCommit() throws Exception {
+    void aFollowerWhoseLinkClosesDuringAnEntryIsNotifiedOfTheCommit() throws Exception {
         closingLinks = new CompletableFuture<>();
         var unused = proposer.propose(put);
         PendingBatch entry = nextEntry();
@@ -124,7 +124,7 @@ class ProposerTest {
     }
 
     @Test
-    void aLostLeadershipRefusesWhatIsQueuedBehindAnEntryUnderWay() throws Exception {
+    void losingLeadershipRejectsCommandsQueuedBehindAnEntryInFlight() throws Exception {
         var unused = proposer.propose(put);
         nextEntry();
         CompletableFuture<CommandResult> queued = proposer.propose(put);
@@ -134,7 +134,7 @@ class ProposerTest {
     }
 
     @Test
-    void nobodyIsToldThatNothingWasProposedWhileTheLogMayStillTakeIt() throws Exception {
+    void aTimeoutHasAnUnknownOutcomeWhileTheEntryMayStillBeAppended() throws Exception {
         try (Proposer hasty = started(submitted::add, Duration.ZERO)) {
             CompletableFuture<CommandResult> result = hasty.propose(put);
             // Submitted, but not appended yet: the process may have been paused exactly there.
@@ -148,7 +148,7 @@ class ProposerTest {
     }
 
     @Test
-    void noCommandIsForgottenWhoeverComesWhen() throws Exception {
+    void noCommandIsLostUnderAnyTiming() throws Exception {
         ExecutorService log = Executors.newSingleThreadExecutor();
         Proposer busy = started(batch -> log.execute(() -> end(batch)));
         AtomicInteger answered = new AtomicInteger();

@@ -9,7 +9,7 @@ package dev.store.raft.consensus.proposal;
  *
  * <p>Not thread-safe: the proposer's lock guards it.
  */
-final class Pacing {
+final class BatchLinger {
     /** The wait is at most the latency of the last entry divided by this number. */
     static final int SHARE = 4;
 
@@ -17,9 +17,9 @@ final class Pacing {
      * The longest wait. With 4 ms, a put under many clients takes 10 to 19 % less CPU, but at 1000 puts a second the
      * median latency rises from 9 ms to 12 ms or more.
      */
-    static final long MOST_NANOS = 1_000_000;
+    static final long MAX_NANOS = 1_000_000;
 
-    private int company = 1;
+    private int targetCommands = 1;
     private long until;
 
     /**
@@ -30,19 +30,19 @@ final class Pacing {
      * @param now the time in nanoseconds
      * @param took how long the entry was in flight, in nanoseconds
      */
-    void ended(int commands, int queued, long now, long took) {
+    void completed(int commands, int queued, long now, long took) {
         // Some clients have no next command, and the slowest ones are not worth delaying all others for.
-        company = Math.max(1, (commands + queued) * 3 / 4);
-        until = now + Math.min(MOST_NANOS, took / SHARE);
+        targetCommands = Math.max(1, (commands + queued) * 3 / 4);
+        until = now + Math.min(MAX_NANOS, took / SHARE);
     }
 
     /** The number of commands that the next entry waits for. */
-    int company() {
-        return company;
+    int targetCommands() {
+        return targetCommands;
     }
 
     /** The remaining wait in nanoseconds; 0 or less if the next entry is due. */
     long remaining(int queued, long now) {
-        return queued >= company ? 0 : until - now;
+        return queued >= targetCommands ? 0 : until - now;
     }
 }
