@@ -132,7 +132,7 @@ final class LocalMember implements MemberCalls {
         }
         // A committed entry also confirms leadership, because any later leader had that entry when it was elected.
         CompletableFuture<?> confirmation = renewal.toRenew().isEmpty()
-                ? readIndex.prove()
+                ? readIndex.confirmLeadership()
                 : proposer.propose(LeaderLeaseKeeper.JOB
                         .in(namespace)
                         .command()
@@ -157,7 +157,7 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        CompletableFuture<Void> current = readIndex.prove().thenCompose(index -> applied.awaitIndex(index, TIMEOUT));
+        CompletableFuture<Void> current = readIndex.confirmLeadership().thenCompose(index -> applied.awaitIndex(index, TIMEOUT));
         return current.thenApply(done -> holder.with(keyspace -> {
             TimeToLiveReply.Builder reply = TimeToLiveReply.newBuilder().setRevision(keyspace.revision());
             Optional<LeaseState> lease = keyspace.lease(leaseId).filter(found -> sameNamespace(found, namespace));

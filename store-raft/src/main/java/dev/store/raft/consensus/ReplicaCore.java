@@ -218,7 +218,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 .build();
     }
 
-    private ReadIndex.@Nullable Lead lead() {
+    private ReadIndex.@Nullable LeaderSample lead() {
         Leadership.Term term = leadership.current();
         RaftServer.Division division = raft.division();
         long committed = division.getRaftLog().getLastCommittedIndex();
@@ -226,7 +226,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         if (term == null || !division.getInfo().isLeaderReady() || !restored.hasBegun() || !stillLeads(term)) {
             return null;
         }
-        return new ReadIndex.Lead(term.number(), committed, Quorum.of(division.getRaftConf()));
+        return new ReadIndex.LeaderSample(term.number(), committed, Quorum.of(division.getRaftConf()));
     }
 
     private boolean stillLeads(Leadership.Term term) {

@@ -25,7 +25,7 @@ public final class AppliedIndex {
     private static final int FEW = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(AppliedIndex.class);
-    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ScheduledExecutorService timer;
     private final Executor replies;
@@ -33,7 +33,7 @@ public final class AppliedIndex {
     private final PriorityQueue<Waiter> byIndex = new PriorityQueue<>(Comparator.comparingLong(Waiter::target));
     private final PriorityQueue<Waiter> byRevision = new PriorityQueue<>(Comparator.comparingLong(Waiter::target));
     /** When a timed-out read was last logged. Guarded by the lock. */
-    private long toldAt = System.nanoTime() - TELL_NANOS;
+    private long warnedAt = System.nanoTime() - WARN_INTERVAL_NANOS;
 
     private volatile long index = -1;
     private volatile long revision;
@@ -140,12 +140,12 @@ public final class AppliedIndex {
         }
         ScheduledFuture<?> expiry = timer.schedule(
                 () -> {
-                    boolean told;
+                    boolean warn;
                     synchronized (lock) {
                         queue.remove(waiter);
-                        told = queue == byIndex && mayTell();
+                        warn = queue == byIndex && mayWarn();
                     }
-                    if (told) {
+                    if (warn) {
                         LOG.warn(
                                 "reads time out because this member is catching up: applied={} needed={}"
                                         + " waited={}ms",
@@ -162,12 +162,12 @@ public final class AppliedIndex {
     }
 
     /** Limits the warning to one per second. The caller holds the lock. */
-    private boolean mayTell() {
+    private boolean mayWarn() {
         long now = System.nanoTime();
-        if (now - toldAt < TELL_NANOS) {
+        if (now - warnedAt < WARN_INTERVAL_NANOS) {
             return false;
         }
-        toldAt = now;
+        warnedAt = now;
         return true;
     }
 

@@ -33,10 +33,10 @@ public final class LinearizableReads {
     public static final Duration OVERTAKEN_AFTER = Duration.ofMillis(250);
 
     /** How often the readers' timeouts are checked while a call is pending. */
-    private static final long LOOK_MS = 50;
+    private static final long CHECK_INTERVAL_MS = 50;
 
     /** Each call that supersedes another gets twice the time, up to this multiple of the first. */
-    private static final int MOST_PATIENCE = 4;
+    private static final int MAX_TIMEOUT_FACTOR = 4;
 
     private final Supplier<CompletableFuture<Long>> readIndex;
     private final AppliedIndex applied;
@@ -56,7 +56,7 @@ public final class LinearizableReads {
         final List<Reader> readers;
         final long overtakenAfterMs;
         final long sentAt = System.nanoTime();
-        volatile @Nullable ScheduledFuture<?> looking;
+        volatile @Nullable ScheduledFuture<?> timeoutCheck;
         /** The read index, once the leader has returned it. */
         volatile long index = -1;
         /** Whether a thread has already taken the next step after this round. Guarded by the lock. */
@@ -84,8 +84,8 @@ public final class LinearizableReads {
     }
 
     /** Completes when this member has applied every write that was acknowledged before this call. */
-    public CompletableFuture<Void> await(Duration patience) {
-        Reader reader = new Reader(System.nanoTime() + patience.toNanos(), new CompletableFuture<>());
+    public CompletableFuture<Void> await(Duration timeout) {
+        Reader reader = new Reader(System.nanoTime() + timeout.toNanos(), new CompletableFuture<>());
         Round next;
         synchronized (lock) {
             waiting.add(reader);
@@ -99,20 +99,20 @@ public final class LinearizableReads {
     }
 
     /** Moves all waiting readers into a new round. The caller holds the lock. */
-    private Round begin(long patienceMs) {
-        Round round = new Round(waiting, patienceMs);
+    private Round begin(long timeoutMs) {
+        Round round = new Round(waiting, timeoutMs);
         waiting = new ArrayList<>();
         current = round;
         return round;
     }
 
     private void send(Round round) {
-        CompletableFuture<Long> answer = readIndex.get();
-        if (!answer.isDone()) {
+        CompletableFuture<Long> response = readIndex.get();
+        if (!response.isDone()) {
             watch(round);
         }
-        var unused = answer.whenComplete((index, failure) -> {
-            stopLooking(round);
+        var unused = response.whenComplete((index, failure) -> {
+            cancelTimeoutCheck(round);
             if (failure == null) {
                 succeeded(round, index);
             } else {
@@ -137,7 +137,7 @@ public final class LinearizableReads {
             watch(round);
         }
         var unused = reached.whenComplete((done, failure) -> {
-            stopLooking(round);
+            cancelTimeoutCheck(round);
             round.readers.forEach(reader -> {
                 if (failure == null) {
                     reader.fresh.complete(null);
@@ -150,20 +150,20 @@ public final class LinearizableReads {
 
     private void watch(Round round) {
         if (!timer.isShutdown()) {
-            round.looking =
-                    timer.schedule(() -> look(round), Math.min(LOOK_MS, round.overtakenAfterMs), TimeUnit.MILLISECONDS);
+            round.timeoutCheck =
+                    timer.schedule(() -> checkTimeouts(round), Math.min(CHECK_INTERVAL_MS, round.overtakenAfterMs), TimeUnit.MILLISECONDS);
         }
     }
 
-    private static void stopLooking(Round round) {
-        ScheduledFuture<?> looking = round.looking;
-        if (looking != null) {
-            looking.cancel(false);
+    private static void cancelTimeoutCheck(Round round) {
+        ScheduledFuture<?> timeoutCheck = round.timeoutCheck;
+        if (timeoutCheck != null) {
+            timeoutCheck.cancel(false);
         }
     }
 
     /** Fails the readers whose own timeouts have expired, and supersedes a slow call. */
-    private void look(Round round) {
+    private void checkTimeouts(Round round) {
         long now = System.nanoTime();
         List<Reader> late = new ArrayList<>();
         boolean settled;
@@ -177,7 +177,7 @@ public final class LinearizableReads {
         round.readers.stream().filter(reader -> now - reader.deadline >= 0).forEach(late::add);
         if (!late.isEmpty()) {
             StoreException error = round.index < 0
-                    ? noAnswer()
+                    ? noResponse()
                     : new StoreException(
                             ErrorCode.NOT_READY,
                             "applied index: " + applied.index() + " (expected: at least " + round.index
@@ -201,7 +201,7 @@ public final class LinearizableReads {
         });
     }
 
-    private static StoreException noAnswer() {
+    private static StoreException noResponse() {
         return new StoreException(ErrorCode.NO_LEADER, "no leader: the leader did not respond in time");
     }
 
@@ -211,7 +211,7 @@ public final class LinearizableReads {
         }
         boolean passing = error.code() == ErrorCode.NO_LEADER || error.code() == ErrorCode.UNREACHABLE;
         if (passing && !timer.isShutdown()) {
-            again(round, error);
+            requeue(round, error);
             // The round stays current during the pause, so that no call is sent meanwhile while there is no leader.
             var unused = timer.schedule(() -> next(round, overtakenAfterMs), PAUSE_MS, TimeUnit.MILLISECONDS);
         } else {
@@ -226,8 +226,8 @@ public final class LinearizableReads {
      */
     private void overtake(Round round) {
         if (settle(round)) {
-            again(round, noAnswer());
-            next(round, Math.min(2 * round.overtakenAfterMs, MOST_PATIENCE * overtakenAfterMs));
+            requeue(round, noResponse());
+            next(round, Math.min(2 * round.overtakenAfterMs, MAX_TIMEOUT_FACTOR * overtakenAfterMs));
         }
     }
 
@@ -241,7 +241,7 @@ public final class LinearizableReads {
     }
 
     /** Queues a round's readers for another call, and fails those whose timeout is about to expire. */
-    private void again(Round round, StoreException error) {
+    private void requeue(Round round, StoreException error) {
         long soon = System.nanoTime() + PAUSE_MS * 1_000_000;
         StoreException told = error.code() == ErrorCode.UNREACHABLE
                 ? new StoreException(ErrorCode.NO_LEADER, "the leader cannot be reached: " + error.getMessage())
@@ -256,7 +256,7 @@ public final class LinearizableReads {
     }
 
     /** Sends the next call after a settled round, if any reader is waiting. */
-    private void next(Round round, long patienceMs) {
+    private void next(Round round, long timeoutMs) {
         Round next;
         synchronized (lock) {
             if (current != round) {
@@ -266,7 +266,7 @@ public final class LinearizableReads {
                 current = null;
                 return;
             }
-            next = begin(patienceMs);
+            next = begin(timeoutMs);
         }
         send(next);
     }

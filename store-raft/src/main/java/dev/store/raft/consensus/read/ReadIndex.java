@@ -55,7 +55,7 @@ public final class ReadIndex {
     private static final long BY_LOG_AFTER_MS = 400;
 
     private final String self;
-    private final Supplier<@Nullable Lead> lead;
+    private final Supplier<@Nullable LeaderSample> lead;
     private final Function<String, CompletableFuture<MemberTerm>> voters;
     private final Supplier<CompletableFuture<?>> log;
     private final ScheduledExecutorService timer;
@@ -63,8 +63,8 @@ public final class ReadIndex {
     private final Duration timeout;
 
     private final Object lock = new Object();
-    private final Map<String, Asked> underWay = new HashMap<>();
-    private final Map<String, Long> answeredAt = new HashMap<>();
+    private final Map<String, Asked> inFlight = new HashMap<>();
+    private final Map<String, Long> respondedAt = new HashMap<>();
     private List<CompletableFuture<Long>> waiting = new ArrayList<>();
     private @Nullable Round round;
     private boolean watched;
@@ -76,7 +76,7 @@ public final class ReadIndex {
      * @param committed its commit index, read before it checked that it still leads this term
      * @param quorum the voters
      */
-    public record Lead(long term, long committed, Quorum quorum) {}
+    public record LeaderSample(long term, long committed, Quorum quorum) {}
 
     private record Asked(Round round, long at) {}
 
@@ -94,7 +94,7 @@ public final class ReadIndex {
      */
     public ReadIndex(
             String self,
-            Supplier<@Nullable Lead> lead,
+            Supplier<@Nullable LeaderSample> lead,
             Function<String, CompletableFuture<MemberTerm>> voters,
             Supplier<CompletableFuture<?>> log,
             ScheduledExecutorService timer,
@@ -113,18 +113,18 @@ public final class ReadIndex {
      * Completes with a read index for all reads that were waiting when the requester sampled its term, or fails with
      * {@code NO_LEADER}.
      */
-    public CompletableFuture<Long> readIndex(MemberTerm asker) {
-        Lead now = lead.get();
+    public CompletableFuture<Long> readIndex(MemberTerm requester) {
+        LeaderSample now = lead.get();
         boolean proven =
-                now != null && asker.term() == now.term() && now.quorum().reachedBy(List.of(self, asker.member()));
-        return proven ? CompletableFuture.completedFuture(now.committed()) : prove();
+                now != null && requester.term() == now.term() && now.quorum().reachedBy(List.of(self, requester.member()));
+        return proven ? CompletableFuture.completedFuture(now.committed()) : confirmLeadership();
     }
 
     /**
      * Confirms leadership in a round that begins after this call, and completes with the commit index sampled before
      * that confirmation. Fails with {@code NO_LEADER}. The future completes on the reply executor.
      */
-    public CompletableFuture<Long> prove() {
+    public CompletableFuture<Long> confirmLeadership() {
         CompletableFuture<Long> future = new CompletableFuture<>();
         Round begun;
         synchronized (lock) {
@@ -148,7 +148,7 @@ public final class ReadIndex {
     private @Nullable Round begin() {
         List<CompletableFuture<Long>> readers = waiting;
         waiting = new ArrayList<>();
-        Lead now = lead.get();
+        LeaderSample now = lead.get();
         if (now == null) {
             failAll(readers, "this member is not the leader");
             return null;
@@ -165,27 +165,27 @@ public final class ReadIndex {
     }
 
     /** Sends the calls outside the lock, because a response may arrive before the call returns. */
-    private void ask(@Nullable Round running, boolean everybody) {
+    private void ask(@Nullable Round running, boolean allVoters) {
         if (running == null) {
             return;
         }
         Asked asked = new Asked(running, System.nanoTime());
         List<String> chosen;
         synchronized (lock) {
-            chosen = round == running ? choose(asked, everybody) : List.of();
+            chosen = round == running ? choose(asked, allVoters) : List.of();
         }
         for (String voter : chosen) {
             var unused = voters.apply(voter)
-                    .whenComplete((standing, failure) -> answered(asked, voter, failure == null ? standing : null));
+                    .whenComplete((memberTerm, failure) -> onResponse(asked, voter, failure == null ? memberTerm : null));
         }
     }
 
-    private List<String> choose(Asked asked, boolean everybody) {
+    private List<String> choose(Asked asked, boolean allVoters) {
         Round running = asked.round;
         Set<String> expected = new HashSet<>(running.confirmed);
         List<String> free = new ArrayList<>();
         for (String voter : running.lead.quorum().all()) {
-            Asked earlier = underWay.get(voter);
+            Asked earlier = inFlight.get(voter);
             if (earlier == null || asked.at - earlier.at >= TimeUnit.MILLISECONDS.toNanos(LOST_AFTER_MS)) {
                 if (!expected.contains(voter)) {
                     free.add(voter);
@@ -194,40 +194,40 @@ public final class ReadIndex {
                 expected.add(voter);
             }
         }
-        free.sort(Comparator.comparing((String voter) -> answeredAt.getOrDefault(voter, Long.MIN_VALUE))
+        free.sort(Comparator.comparing((String voter) -> respondedAt.getOrDefault(voter, Long.MIN_VALUE))
                 .reversed());
         List<String> chosen = new ArrayList<>();
         for (String voter : free) {
-            if (!everybody && running.lead.quorum().reachedBy(expected)) {
+            if (!allVoters && running.lead.quorum().reachedBy(expected)) {
                 break;
             }
             expected.add(voter);
             chosen.add(voter);
-            underWay.put(voter, asked);
+            inFlight.put(voter, asked);
         }
         return chosen;
     }
 
-    private void answered(Asked asked, String voter, @Nullable MemberTerm standing) {
+    private void onResponse(Asked asked, String voter, @Nullable MemberTerm memberTerm) {
         Round next;
         synchronized (lock) {
-            underWay.remove(voter, asked);
-            if (standing == null) {
+            inFlight.remove(voter, asked);
+            if (memberTerm == null) {
                 // An immediate retry would spin while the voter is down. The timer retries, more slowly.
                 return;
             }
-            answeredAt.put(voter, System.nanoTime());
+            respondedAt.put(voter, System.nanoTime());
             next = round;
             if (next != null && next == asked.round) {
-                next = confirmed(next, voter, standing);
+                next = confirmed(next, voter, memberTerm);
             }
         }
         ask(next, false);
     }
 
     /** Counts a voter's response, and returns the round that needs more calls, if any. */
-    private @Nullable Round confirmed(Round running, String voter, MemberTerm standing) {
-        if (!standing.equals(new MemberTerm(voter, running.lead.term()))) {
+    private @Nullable Round confirmed(Round running, String voter, MemberTerm memberTerm) {
+        if (!memberTerm.equals(new MemberTerm(voter, running.lead.term()))) {
             return null;
         }
         running.confirmed.add(voter);
@@ -235,12 +235,12 @@ public final class ReadIndex {
     }
 
     /** Appends a no-op entry to confirm a round, and the reads that are queued behind it. */
-    private void proveByLog(ByLog proof) {
+    private void confirmByLog(ByLog proof) {
         var unused = log.get().whenComplete((done, failure) -> {
             Round next = null;
             synchronized (lock) {
                 proof.round.entries--;
-                Lead now = lead.get();
+                LeaderSample now = lead.get();
                 if (now == null || now.term() != proof.round.lead.term()) {
                     // A later leader may have committed the entry, so it confirms nothing.
                     next = round == proof.round ? giveUp("leadership was lost") : null;
@@ -269,13 +269,13 @@ public final class ReadIndex {
     private void watch() {
         if (!watched && !timer.isShutdown()) {
             watched = true;
-            var unused = timer.schedule(this::look, ALL_AFTER_MS, TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(this::checkRound, ALL_AFTER_MS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look() {
+    private void checkRound() {
         Round slow = null;
-        boolean everybody = false;
+        boolean allVoters = false;
         ByLog byLog = null;
         synchronized (lock) {
             watched = false;
@@ -287,18 +287,18 @@ public final class ReadIndex {
             boolean overdue = now - running.startedAt > timeout.toNanos();
             if (overdue && running.entries == 0) {
                 slow = giveUp("a majority did not confirm this leader within " + timeout.toMillis() + " ms");
-            } else if (now - running.allAskedAt > TimeUnit.MILLISECONDS.toNanos(running.patienceMs)) {
+            } else if (now - running.allAskedAt > TimeUnit.MILLISECONDS.toNanos(running.timeoutMs)) {
                 running.allAskedAt = now;
-                running.patienceMs = AGAIN_AFTER_MS;
+                running.timeoutMs = AGAIN_AFTER_MS;
                 slow = running;
-                everybody = true;
+                allVoters = true;
                 byLog = overdue ? null : nextEntry(running, now);
             }
             watch();
         }
-        ask(slow, everybody);
+        ask(slow, allVoters);
         if (byLog != null) {
-            proveByLog(byLog);
+            confirmByLog(byLog);
         }
     }
 
@@ -334,17 +334,17 @@ public final class ReadIndex {
 
     /** One confirmation of leadership, with the reads that wait for it. Guarded by the lock. */
     private static final class Round {
-        final Lead lead;
+        final LeaderSample lead;
         final List<CompletableFuture<Long>> readers;
         final Set<String> confirmed = new HashSet<>();
         final long startedAt = System.nanoTime();
         long allAskedAt = startedAt;
-        long patienceMs = ALL_AFTER_MS;
+        long timeoutMs = ALL_AFTER_MS;
         long appendedAt = startedAt;
         /** The number of no-op entries in flight for this round. */
         int entries;
 
-        Round(Lead lead, List<CompletableFuture<Long>> readers) {
+        Round(LeaderSample lead, List<CompletableFuture<Long>> readers) {
             this.lead = lead;
             this.readers = readers;
         }

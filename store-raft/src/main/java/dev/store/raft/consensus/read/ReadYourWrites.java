@@ -16,7 +16,7 @@ import java.util.function.Function;
  * wait longer.
  */
 public final class ReadYourWrites {
-    static final Duration PATIENCE = Duration.ofSeconds(1);
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final BooleanSupplier leads;
     private final AppliedIndex applied;
@@ -41,8 +41,8 @@ public final class ReadYourWrites {
         CompletableFuture<Void> shown =
                 switch (command.getKindCase()) {
                     // These commands may not create a revision to wait for.
-                    case GRANT_LEASE, REVOKE_LEASE -> fresh.apply(PATIENCE);
-                    default -> applied.awaitWrite(result.getRevision(), PATIENCE);
+                    case GRANT_LEASE, REVOKE_LEASE -> fresh.apply(TIMEOUT);
+                    default -> applied.awaitWrite(result.getRevision(), TIMEOUT);
                 };
         return shown.handle((done, late) -> result);
     }

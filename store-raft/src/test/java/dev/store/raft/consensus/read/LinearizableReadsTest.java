@@ -42,7 +42,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void readersWhoComeWhileACallIsUnderWayShareTheNextOneAndNotThisOne() {
+    void readersThatArriveDuringACallShareTheNextOneAndNotThatOne() {
         applied.advance(10, 10);
         CompletableFuture<Void> first = reads.await(PATIENT);
         List<CompletableFuture<Void>> later =
@@ -68,7 +68,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void aFailureIsSharedByNobodyWhoStillHasPatience() {
+    void aTransientFailureIsRetriedForReadersWithTimeLeft() {
         applied.advance(10, 10);
         CompletableFuture<Void> patient = reads.await(PATIENT);
         calls.get(0).completeExceptionally(noLeader());
@@ -90,7 +90,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void anErrorThatWillNotPassIsToldAtOnce() {
+    void aPermanentErrorIsReportedAtOnce() {
         CompletableFuture<Void> reader = reads.await(PATIENT);
         CompletableFuture<Void> later = reads.await(PATIENT);
         calls.get(0).completeExceptionally(new StoreException(ErrorCode.NOT_READY, "stopping"));
@@ -100,7 +100,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void aLeaderThatDoesNotAnswerHoldsNobodyUp() {
+    void anUnresponsiveLeaderDoesNotBlockReaders() {
         applied.advance(10, 10);
         LinearizableReads hasty = reads(Duration.ofMillis(20));
         CompletableFuture<Void> first = hasty.await(PATIENT);
@@ -122,7 +122,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void aReaderIsToldWhenItsOwnPatienceEnds() {
+    void aReaderFailsAtItsOwnTimeout() {
         CompletableFuture<Void> patient = reads.await(PATIENT);
         CompletableFuture<Void> impatient = reads.await(Duration.ofMillis(100));
         assertThat(failure(impatient)).isEqualTo(ErrorCode.NO_LEADER);
@@ -131,7 +131,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void whoSharesACallWithAPatientReaderIsToldInTimeThatThisMemberLags() {
+    void aShortTimeoutIsHonoredInACallSharedWithALongOne() {
         applied.advance(0, 0);
         CompletableFuture<Void> first = reads.await(PATIENT);
         CompletableFuture<Void> patient = reads.await(PATIENT);

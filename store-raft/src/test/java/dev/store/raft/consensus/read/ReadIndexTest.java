@@ -29,22 +29,22 @@ class ReadIndexTest {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
-    private volatile ReadIndex.@Nullable Lead lead = new ReadIndex.Lead(TERM, 41, THREE);
+    private volatile ReadIndex.@Nullable LeaderSample lead = new ReadIndex.LeaderSample(TERM, 41, THREE);
     private final List<CompletableFuture<Boolean>> entries = new CopyOnWriteArrayList<>();
     private volatile boolean logFails;
     private final ReadIndex readIndex =
             new ReadIndex("n1", () -> lead, this::ask, this::append, timer, Runnable::run, Duration.ofSeconds(1));
 
-    private record Call(String voter, CompletableFuture<MemberTerm> answer) {
+    private record Call(String voter, CompletableFuture<MemberTerm> response) {
         void confirms() {
-            answer.complete(new MemberTerm(voter, TERM));
+            response.complete(new MemberTerm(voter, TERM));
         }
     }
 
     private CompletableFuture<MemberTerm> ask(String voter) {
         Call call = new Call(voter, new CompletableFuture<>());
         calls.add(call);
-        return call.answer;
+        return call.response;
     }
 
     private CompletableFuture<?> append() {
@@ -77,13 +77,13 @@ class ReadIndexTest {
     }
 
     @Test
-    void ofThreeTheAskingFollowerInTheLeadersTermIsProofEnough() {
+    void withThreeVotersARequesterInTheLeadersTermConfirmsIt() {
         assertThat(readIndex.readIndex(new MemberTerm("n3", TERM))).isCompletedWithValue(41L);
         assertThat(calls).isEmpty();
     }
 
     @Test
-    void anAskerInAnotherTermProvesNothing() {
+    void aRequesterInAnotherTermConfirmsNothing() {
         for (long term : new long[] {TERM - 1, TERM + 1}) {
             calls.clear();
             CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n3", term));
@@ -95,7 +95,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void theLeadersOwnReadersNeedAnother() {
+    void theLeadersOwnReadsNeedAnotherVoter() {
         CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n1", TERM));
 
         assertThat(read).isNotDone();
@@ -104,7 +104,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void anAskerWhoDoesNotVoteProvesNothing() {
+    void aRequesterThatIsNotAVoterConfirmsNothing() {
         stopTime();
         CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("learner", TERM));
 
@@ -113,9 +113,9 @@ class ReadIndexTest {
     }
 
     @Test
-    void ofFiveTheAskerAloneIsNotEnough() {
+    void withFiveVotersTheRequesterAloneIsNotEnough() {
         stopTime();
-        lead = new ReadIndex.Lead(TERM, 41, FIVE);
+        lead = new ReadIndex.LeaderSample(TERM, 41, FIVE);
 
         CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n3", TERM));
 
@@ -128,7 +128,7 @@ class ReadIndexTest {
 
     @Test
     void whileMembersChangeBothMajoritiesMustConfirm() {
-        lead = new ReadIndex.Lead(TERM, 41, new Quorum(Set.of("n1", "n4", "n5"), Set.of("n1", "n2", "n3")));
+        lead = new ReadIndex.LeaderSample(TERM, 41, new Quorum(Set.of("n1", "n4", "n5"), Set.of("n1", "n2", "n3")));
 
         CompletableFuture<Long> read = readIndex.readIndex(new MemberTerm("n2", TERM));
         assertThat(read).isNotDone();
@@ -146,11 +146,11 @@ class ReadIndexTest {
     }
 
     @Test
-    void aReaderWhoComesWhileVotersAreAskedIsNotServedByTheirAnswers() {
+    void aReadThatArrivesDuringARoundIsNotServedByThatRound() {
         stopTime();
-        CompletableFuture<Long> first = readIndex.prove();
-        CompletableFuture<Long> second = readIndex.prove();
-        lead = new ReadIndex.Lead(TERM, 42, THREE);
+        CompletableFuture<Long> first = readIndex.confirmLeadership();
+        CompletableFuture<Long> second = readIndex.confirmLeadership();
+        lead = new ReadIndex.LeaderSample(TERM, 42, THREE);
 
         call(0).confirms();
         assertThat(first).isCompletedWithValue(41L);
@@ -161,8 +161,8 @@ class ReadIndexTest {
     }
 
     @Test
-    void aVoterThatDoesNotAnswerIsNotWaitedForWhereAnotherConfirms() {
-        CompletableFuture<Long> read = readIndex.prove();
+    void anUnresponsiveVoterIsNotAwaitedIfAnotherConfirms() {
+        CompletableFuture<Long> read = readIndex.confirmLeadership();
 
         Call silent = call(0);
         Call other = call(1);
@@ -171,7 +171,7 @@ class ReadIndexTest {
         assertThat(read).isCompletedWithValue(41L);
 
         // The next reader does not wait for the unresponsive voter at all.
-        CompletableFuture<Long> next = readIndex.prove();
+        CompletableFuture<Long> next = readIndex.confirmLeadership();
         assertThat(call(2).voter()).isEqualTo(other.voter());
         call(2).confirms();
         assertThat(next).isCompletedWithValue(41L);
@@ -179,11 +179,11 @@ class ReadIndexTest {
 
     @Test
     void aVoterThatFailedIsAskedAgainUntilItConfirms() {
-        CompletableFuture<Long> read = readIndex.prove();
+        CompletableFuture<Long> read = readIndex.confirmLeadership();
         StoreException gone = new StoreException(ErrorCode.UNREACHABLE, "gone");
-        call(0).answer().completeExceptionally(gone);
-        call(1).answer().completeExceptionally(gone);
-        call(2).answer().completeExceptionally(gone);
+        call(0).response().completeExceptionally(gone);
+        call(1).response().completeExceptionally(gone);
+        call(2).response().completeExceptionally(gone);
 
         call(3).confirms();
 
@@ -191,10 +191,10 @@ class ReadIndexTest {
     }
 
     @Test
-    void anAnswerUnderAnotherNameOrOfALaterTermProvesNothing() {
-        CompletableFuture<Long> read = readIndex.prove();
-        call(0).answer().complete(new MemberTerm("stranger", TERM));
-        call(1).answer().complete(new MemberTerm(call(1).voter(), TERM + 1));
+    void aResponseWithAnotherNameOrALaterTermConfirmsNothing() {
+        CompletableFuture<Long> read = readIndex.confirmLeadership();
+        call(0).response().complete(new MemberTerm("stranger", TERM));
+        call(1).response().complete(new MemberTerm(call(1).voter(), TERM + 1));
 
         assertThat(read).isNotDone();
         call(2).confirms();
@@ -202,12 +202,12 @@ class ReadIndexTest {
     }
 
     @Test
-    void aLateAnswerToAnEarlierRoundProvesNothingForALaterOne() {
-        CompletableFuture<Long> first = readIndex.prove();
+    void aLateResponseToAnEarlierRoundDoesNotConfirmALaterOne() {
+        CompletableFuture<Long> first = readIndex.confirmLeadership();
         Call late = call(0);
         call(1).confirms();
         assertThat(first).isCompletedWithValue(41L);
-        CompletableFuture<Long> second = readIndex.prove();
+        CompletableFuture<Long> second = readIndex.confirmLeadership();
 
         late.confirms();
 
@@ -215,10 +215,10 @@ class ReadIndexTest {
     }
 
     @Test
-    void whoDoesNotLeadSaysSoAtOnce() {
+    void aMemberThatIsNotTheLeaderFailsAtOnce() {
         lead = null;
 
-        assertThat(failure(readIndex.prove())).isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(failure(readIndex.confirmLeadership())).isEqualTo(ErrorCode.NO_LEADER);
         assertThat(failure(readIndex.readIndex(new MemberTerm("n2", TERM)))).isEqualTo(ErrorCode.NO_LEADER);
         assertThat(calls).isEmpty();
     }
@@ -227,15 +227,15 @@ class ReadIndexTest {
     void withoutAMajorityReadersAreRefusedInTheEnd() {
         logFails = true;
 
-        CompletableFuture<Long> read = readIndex.prove();
+        CompletableFuture<Long> read = readIndex.confirmLeadership();
 
         assertThat(failure(read)).isEqualTo(ErrorCode.NO_LEADER);
     }
 
     @Test
-    void lossOfLeadershipRefusesAllWhoWait() {
-        CompletableFuture<Long> first = readIndex.prove();
-        CompletableFuture<Long> second = readIndex.prove();
+    void losingLeadershipFailsAllWaitingReads() {
+        CompletableFuture<Long> first = readIndex.confirmLeadership();
+        CompletableFuture<Long> second = readIndex.confirmLeadership();
 
         readIndex.fail();
 
@@ -244,18 +244,18 @@ class ReadIndexTest {
     }
 
     @Test
-    void aSingleVoterNeedsNobody() {
-        lead = new ReadIndex.Lead(TERM, 5, new Quorum(Set.of("n1"), Set.of()));
+    void aSingleVoterConfirmsItself() {
+        lead = new ReadIndex.LeaderSample(TERM, 5, new Quorum(Set.of("n1"), Set.of()));
 
-        assertThat(readIndex.prove()).isCompletedWithValue(5L);
+        assertThat(readIndex.confirmLeadership()).isCompletedWithValue(5L);
         assertThat(calls).isEmpty();
     }
 
     @Test
-    void whereNoVoterAnswersAnEntryOfTheLogIsProofForThoseWhoCameBeforeIt() {
-        CompletableFuture<Long> before = readIndex.prove();
+    void ifNoVoterRespondsANoOpEntryConfirmsEarlierReads() {
+        CompletableFuture<Long> before = readIndex.confirmLeadership();
         Cluster.await("an entry", () -> !entries.isEmpty());
-        CompletableFuture<Long> after = readIndex.prove();
+        CompletableFuture<Long> after = readIndex.confirmLeadership();
         assertThat(before).isNotDone();
 
         entries.get(0).complete(true);
@@ -265,12 +265,12 @@ class ReadIndexTest {
     }
 
     @Test
-    void whoComesBehindASlowRoundWaitsForOneEntryNotForTwo() {
-        CompletableFuture<Long> first = readIndex.prove();
+    void aReadQueuedBehindASlowRoundWaitsForOneEntryNotTwo() {
+        CompletableFuture<Long> first = readIndex.confirmLeadership();
         Cluster.await("an entry", () -> !entries.isEmpty());
-        CompletableFuture<Long> second = readIndex.prove();
+        CompletableFuture<Long> second = readIndex.confirmLeadership();
         Cluster.await("another entry while the first is in flight", () -> entries.size() == 2);
-        CompletableFuture<Long> third = readIndex.prove();
+        CompletableFuture<Long> third = readIndex.confirmLeadership();
 
         entries.get(0).complete(true);
         entries.get(1).complete(true);
@@ -282,7 +282,7 @@ class ReadIndexTest {
 
     @Test
     void readersWaitForTheirEntryAsLongAsAWriteWould() {
-        CompletableFuture<Long> read = readIndex.prove();
+        CompletableFuture<Long> read = readIndex.confirmLeadership();
         // Each of two voters is asked at most four times a second, so this takes longer than a round's two seconds.
         call(22);
 
@@ -293,10 +293,10 @@ class ReadIndexTest {
 
     @Test
     void anEntryThatIsCommittedInALaterTermProvesNothing() {
-        CompletableFuture<Long> read = readIndex.prove();
+        CompletableFuture<Long> read = readIndex.confirmLeadership();
         Cluster.await("an entry", () -> !entries.isEmpty());
 
-        lead = new ReadIndex.Lead(TERM + 2, 50, THREE);
+        lead = new ReadIndex.LeaderSample(TERM + 2, 50, THREE);
         entries.get(0).complete(true);
 
         assertThat(failure(read)).isEqualTo(ErrorCode.NO_LEADER);

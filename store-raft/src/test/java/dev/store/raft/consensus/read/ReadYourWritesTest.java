@@ -24,7 +24,7 @@ class ReadYourWritesTest {
     private final AppliedIndex applied = new AppliedIndex(timer, Runnable::run);
     private final CompletableFuture<Void> fresh = new CompletableFuture<>();
     private boolean leads;
-    private final ReadYourWrites shown = new ReadYourWrites(() -> leads, applied, patience -> fresh);
+    private final ReadYourWrites shown = new ReadYourWrites(() -> leads, applied, timeout -> fresh);
 
     @AfterEach
     void stop() {
@@ -32,33 +32,33 @@ class ReadYourWritesTest {
     }
 
     @Test
-    void aFollowerAnswersWhenItHasAppliedTheChange() {
+    void aFollowerRespondsWhenItHasAppliedTheWrite() {
         applied.advance(8, 4);
-        CompletableFuture<CommandResult> answer = shown.await(Cluster.put("k", "v"), AT_FIVE);
-        assertThat(answer).isNotDone();
+        CompletableFuture<CommandResult> response = shown.await(Cluster.put("k", "v"), AT_FIVE);
+        assertThat(response).isNotDone();
         applied.advance(9, 5);
-        assertThat(answer).isCompletedWithValue(AT_FIVE);
+        assertThat(response).isCompletedWithValue(AT_FIVE);
     }
 
     @Test
-    void aFollowerAnswersWhenItKnowsALease() {
+    void aFollowerRespondsWhenItHasAppliedALeaseGrant() {
         applied.advance(9, 5);
         Command grant = Command.newBuilder()
                 .setGrantLease(GrantLease.getDefaultInstance())
                 .build();
-        CompletableFuture<CommandResult> answer = shown.await(grant, AT_FIVE);
-        assertThat(answer).isNotDone();
+        CompletableFuture<CommandResult> response = shown.await(grant, AT_FIVE);
+        assertThat(response).isNotDone();
         fresh.complete(null);
-        assertThat(answer).isCompletedWithValue(AT_FIVE);
+        assertThat(response).isCompletedWithValue(AT_FIVE);
     }
 
     @Test
-    void aMemberThatLagsAnswersAllTheSame() {
+    void aLaggingMemberRespondsAnyway() {
         assertThat(Cluster.get(shown.await(Cluster.put("k", "v"), AT_FIVE))).isEqualTo(AT_FIVE);
     }
 
     @Test
-    void nobodyWaitsForALeaderOrForWhatFailed() {
+    void thereIsNoWaitOnTheLeaderOrForAFailedWrite() {
         CommandResult failed =
                 AT_FIVE.toBuilder().setFailure(Failure.getDefaultInstance()).build();
         assertThat(shown.await(Cluster.put("k", "v"), failed)).isCompletedWithValue(failed);
