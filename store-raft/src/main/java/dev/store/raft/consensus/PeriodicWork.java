@@ -66,7 +66,7 @@ final class PeriodicWork {
             }
             if (parts.leadership().leading()) {
                 parts.leases().due().forEach(this::proposeForLeases);
-                parts.caughtUpMembers().look();
+                parts.caughtUpMembers().check();
             }
             parts.proposer().expire();
             if (parts.status().updateReadiness() && !parts.leases().isDueWithin(IDLE_PERIOD)) {

@@ -96,7 +96,7 @@ final class Staging {
             }
             cancelReason = reason;
             // The abort stops replication to every follower that does not count as caught up.
-            new CaughtUpMembers(raft::division, appenders).look();
+            new CaughtUpMembers(raft::division, appenders).check();
             RatisInternals.callWithConstant(state, "fail", "NOPROGRESS");
             return true;
         }

@@ -25,7 +25,7 @@ public final class CaughtUpMembers {
     }
 
     /** Checks all followers. One thread calls this periodically on the leader. */
-    public void look() {
+    public void check() {
         // A node that is still being added is not in the configuration yet.
         for (LogAppender appender : appenders.of(division.get().getRaftConf())) {
             FollowerInfo follower = appender.getFollower();

@@ -21,16 +21,16 @@ import org.apache.ratis.server.raftlog.RaftLog;
  */
 public final class CommitNotifier {
     /** The approximate round-trip time of a heartbeat. */
-    private static final long PATIENCE_MS = 2;
+    private static final long FIRST_RETRY_MS = 2;
 
     /** The retry interval doubles, up to this multiple of the first. */
-    private static final int MOST_PATIENCE = 16;
+    private static final int MAX_BACKOFF_FACTOR = 16;
 
     private final Supplier<RaftServer.Division> division;
     private final Leadership leadership;
     private final Appenders appenders;
     private final ScheduledExecutorService timer;
-    private final long silentAfterMs;
+    private final long unresponsiveAfterMs;
     /** The sequence number of the latest notification. Used only by the timer thread. */
     private long newest;
 
@@ -44,7 +44,7 @@ public final class CommitNotifier {
         this.leadership = leadership;
         this.appenders = appenders;
         this.timer = timer;
-        this.silentAfterMs = electionMax.toMillis();
+        this.unresponsiveAfterMs = electionMax.toMillis();
     }
 
     /** Starts a notification, because no entry has followed the last applied one. Never blocks. */
@@ -52,7 +52,7 @@ public final class CommitNotifier {
         if (leadership.leading() && !appenders.allLinked()) {
             timer.execute(() -> {
                 newest++;
-                spread(newest, PATIENCE_MS);
+                notifyFollowers(newest, FIRST_RETRY_MS);
             });
         }
     }
@@ -68,8 +68,8 @@ public final class CommitNotifier {
         }
     }
 
-    private void spread(long news, long patienceMs) {
-        if (news != newest || !leadership.leading()) {
+    private void notifyFollowers(long notification, long delayMs) {
+        if (notification != newest || !leadership.leading()) {
             return;
         }
         RaftServer.Division raft = division.get();
@@ -77,23 +77,23 @@ public final class CommitNotifier {
         long committed = log.getLastCommittedIndex();
         // Entries in flight may carry the commit index, but not if they were sent before the commit.
         boolean quiet = log.getNextIndex() - 1 <= committed;
-        boolean told = true;
+        boolean allNotified = true;
         for (LogAppender appender : appenders.of(raft.getRaftConf())) {
             FollowerInfo follower = appender.getFollower();
             if (appender.isRunning()
                     && !LinkAppender.isLinked(appender)
                     && follower.getCommitIndex() < committed
-                    && answers(follower)) {
-                told = false;
+                    && isResponsive(follower)) {
+                allNotified = false;
                 // A follower that lacks entries is sent those entries. A heartbeat in their place would delay them.
                 if (quiet && follower.getMatchIndex() >= committed) {
                     appender.triggerHeartbeat();
                 }
             }
         }
-        if (!told && !timer.isShutdown()) {
-            long next = Math.min(2 * patienceMs, MOST_PATIENCE * PATIENCE_MS);
-            var unused = timer.schedule(() -> spread(news, next), next, TimeUnit.MILLISECONDS);
+        if (!allNotified && !timer.isShutdown()) {
+            long next = Math.min(2 * delayMs, MAX_BACKOFF_FACTOR * FIRST_RETRY_MS);
+            var unused = timer.schedule(() -> notifyFollowers(notification, next), next, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -101,7 +101,7 @@ public final class CommitNotifier {
      * Whether a follower responds. An unresponsive one gets only the regular heartbeats, because more requests would
      * pile up.
      */
-    private boolean answers(FollowerInfo follower) {
-        return follower.getLastRpcResponseTime().elapsedTimeMs() < silentAfterMs;
+    private boolean isResponsive(FollowerInfo follower) {
+        return follower.getLastRpcResponseTime().elapsedTimeMs() < unresponsiveAfterMs;
     }
 }

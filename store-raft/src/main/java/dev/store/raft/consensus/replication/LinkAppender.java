@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The appender that Store uses. While its follower is up to date, a {@link LinkSender} sends the entries, and Ratis' own loop sees none
  * and sends only heartbeats. At all other times Ratis sends the entries over gRPC.
  */
-final class LinkAppender extends ForgivingAppender {
+final class LinkAppender extends ResendingAppender {
     private final LinkSender sender;
 
     LinkAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower, LinkDialer dialer) {

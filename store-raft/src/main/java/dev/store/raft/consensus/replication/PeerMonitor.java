@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Monitors the responses that this member expects from its peers, and reconnects to unresponsive ones (see
- * {@link SilentPeers}). A leader has two connections to each follower, for entries and for heartbeats, and either can
+ * {@link UnresponsivePeers}). A leader has two connections to each follower, for entries and for heartbeats, and either can
  * fail alone. A member without a leader expects votes from all peers.
  */
 public final class PeerMonitor {
@@ -20,7 +20,7 @@ public final class PeerMonitor {
 
     private final RaftPort raft;
     private final Appenders appenders;
-    private final SilentPeers silent;
+    private final UnresponsivePeers silent;
 
     /** What a member is expected to deliver next. */
     private enum Expected {
@@ -36,7 +36,7 @@ public final class PeerMonitor {
         this.raft = raft;
         this.appenders = appenders;
         Duration timeout = timings.electionMax().compareTo(MIN_TIMEOUT) > 0 ? timings.electionMax() : MIN_TIMEOUT;
-        this.silent = new SilentPeers(timeout, System::nanoTime, raft.routes()::reconnect);
+        this.silent = new UnresponsivePeers(timeout, System::nanoTime, raft.routes()::reconnect);
     }
 
     /** Checks all members; called about twice a second, by one thread. */

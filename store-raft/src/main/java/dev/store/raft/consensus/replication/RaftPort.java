@@ -75,7 +75,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     /** Whether the division has a log. */
     private volatile boolean started;
 
-    public RaftPort(ReplicaOptions options, Path raftFolder, Appenders appenders, StateMachine machine, MemberClients others)
+    public RaftPort(ReplicaOptions options, Path raftDirectory, Appenders appenders, StateMachine machine, MemberClients others)
             throws IOException {
         this.endpoints = new KnownEndpoints(others);
         this.groupId = RaftGroupId.valueOf(options.groupId());
@@ -87,7 +87,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 ? List.of(as(RaftPeerRole.LISTENER, peer(self, options.self())))
                 : options.initialMembers().stream().map(this::peer).toList();
         this.appends = new PeerExecutor(new NamedThreads("peer-calls-" + self));
-        this.recipientCheck = new RecipientCheck(self, this::isForgetful);
+        this.recipientCheck = new RecipientCheck(self, this::mayHaveLostEntries);
         PeerCalls.answerInline();
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
@@ -98,7 +98,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(groupId, peers))
-                .setProperties(elections.atStart(RaftSettings.of(options, raftFolder.toFile())))
+                .setProperties(elections.atStart(RaftSettings.of(options, raftDirectory.toFile())))
                 .setParameters(parameters)
                 .setStateMachineRegistry(id -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -118,7 +118,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
      * Whether this member has an empty log and so may have lost acknowledged entries. That is harmless with two voters,
      * because both have every acknowledged entry.
      */
-    private boolean isForgetful() {
+    private boolean mayHaveLostEntries() {
         // Ratis closes the log after a disk error, and then rejects the request itself.
         return division.getInfo().isAlive()
                 && division.getRaftLog().getNextIndex() == 0
@@ -133,7 +133,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     public void start() throws IOException {
         server.start();
         started = true;
-        leadOnAfterPauses();
+        stopPauseMonitor();
         elections.started(server.getProperties());
     }
 
@@ -142,7 +142,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
      * without a rival, and aborts its transfers to followers. With gigabytes of state, that loses minutes whenever the
      * machine is busy. A leader that was really replaced learns it from the other members anyway.
      */
-    private void leadOnAfterPauses() {
+    private void stopPauseMonitor() {
         ((JvmPauseMonitor) RatisInternals.read(server, server.getClass(), "pauseMonitor")).stop();
     }
 
@@ -232,11 +232,11 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         } finally {
             submitting.remove(callId);
         }
-        var unused = reply.whenComplete((answer, failure) -> {
+        var unused = reply.whenComplete((response, failure) -> {
             if (failure != null) {
                 batch.failed(ReplicaException.describe(failure));
-            } else if (!answer.isSuccess()) {
-                batch.failed(ReplicaException.describe(answer.getException()));
+            } else if (!response.isSuccess()) {
+                batch.failed(ReplicaException.describe(response.getException()));
             }
         });
     }

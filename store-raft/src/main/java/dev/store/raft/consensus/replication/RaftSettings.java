@@ -27,10 +27,10 @@ public final class RaftSettings {
 
     private RaftSettings() {}
 
-    static RaftProperties of(ReplicaOptions options, File raftFolder) {
+    static RaftProperties of(ReplicaOptions options, File raftDirectory) {
         RaftProperties p = new RaftProperties();
         RaftConfigKeys.Rpc.setType(p, new AppenderRpcType());
-        RaftServerConfigKeys.setStorageDir(p, List.of(raftFolder));
+        RaftServerConfigKeys.setStorageDir(p, List.of(raftDirectory));
         RaftServerConfigKeys.setStorageFreeSpaceMin(p, SizeInBytes.valueOf(0));
         transport(p, options);
         timings(p, options.timings());
@@ -116,8 +116,8 @@ public final class RaftSettings {
     }
 
     /** The retention policy for the log in a directory. */
-    public static LogRetention retention(RaftProperties p, Path logFolder, FollowerLogNeeds needs) {
-        return new LogRetention(logFolder, p.getLong(ENTRIES_KEPT, 0L), p.getLong(BYTES_KEPT, 0L), needs);
+    public static LogRetention retention(RaftProperties p, Path logDirectory, FollowerLogNeeds needs) {
+        return new LogRetention(logDirectory, p.getLong(ENTRIES_KEPT, 0L), p.getLong(BYTES_KEPT, 0L), needs);
     }
 
     private static void snapshots(RaftProperties p) {

@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
  * An appender that sends snapshots in chunks ({@link SnapshotParts}), and pins each snapshot until its transfer is
  * over. It also logs the result, because Ratis' own log messages about it are suppressed.
  */
-class SnapshotAppender extends WakefulAppender {
+class SnapshotAppender extends WakeOnDemandAppender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAppender.class);
 
     /** A failing transfer is retried several times a second, but logged only at this interval. */
-    private static final long SAID_AGAIN_NANOS = 10_000_000_000L;
+    private static final long WARN_INTERVAL_NANOS = 10_000_000_000L;
 
     /** A follower that has not responded for this long counts as down, and the log is not retained for it. */
     private static final long GONE_MILLIS = 3_000;
@@ -46,7 +46,7 @@ class SnapshotAppender extends WakefulAppender {
     /** This field and the following ones are used only by the appender's own thread. */
     private @Nullable Transfer transfer;
 
-    private long saidAt = System.nanoTime() - SAID_AGAIN_NANOS;
+    private long warnedAt = System.nanoTime() - WARN_INTERVAL_NANOS;
 
     /** One attempt to send a snapshot. */
     private record Transfer(SnapshotPins.Pin pin, SnapshotParts parts, long index, long beganNanos) {}
@@ -85,7 +85,7 @@ class SnapshotAppender extends WakefulAppender {
         // This leader's vote for itself must be durable before any member follows it.
         Directories.syncOne(
                 getServer().getRaftStorage().getStorageDir().getCurrentDir().toPath());
-        try (FollowerLogNeeds.Entry needs = persistent.logNeeds().add(this::firstWanted)) {
+        try (FollowerLogNeeds.Entry needs = persistent.logNeeds().add(this::firstNeeded)) {
             runWhileStaged();
         } finally {
             endTransfer();
@@ -121,7 +121,7 @@ class SnapshotAppender extends WakefulAppender {
     }
 
     /** The first index that the follower needs: after the snapshot in transfer, or after its match index. */
-    private long firstWanted() {
+    private long firstNeeded() {
         long snapshot = sending;
         if (snapshot >= 0) {
             return snapshot + 1;
@@ -156,8 +156,8 @@ class SnapshotAppender extends WakefulAppender {
             // The next attempt would use the same connection, which may be dead.
             new PeerRoutes(getServerRpc()).reconnect(getFollowerId());
         }
-        if (now - saidAt >= SAID_AGAIN_NANOS) {
-            saidAt = now;
+        if (now - warnedAt >= WARN_INTERVAL_NANOS) {
+            warnedAt = now;
             LOG.warn(
                     "snapshot at index {} did not reach member {}: interrupted after {} ms and {} of {}"
                             + " bytes; retrying",

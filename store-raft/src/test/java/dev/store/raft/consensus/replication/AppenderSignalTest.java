@@ -27,14 +27,14 @@ class AppenderSignalTest {
     }
 
     @Test
-    void whoDoesNotWaitHasLookedAtEverythingAllTheSame() throws Exception {
+    void aWaitWithoutTimeAlsoClearsTheSignal() throws Exception {
         signal.signal();
         assertThat(signal.await(0, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(signal.await(0, TimeUnit.MILLISECONDS)).isFalse();
     }
 
     @Test
-    void aSignalWakesWhoWaits() {
+    void aSignalWakesTheWaitingThread() {
         CompletableFuture<Boolean> woken = CompletableFuture.supplyAsync(() -> {
             try {
                 signal.await();

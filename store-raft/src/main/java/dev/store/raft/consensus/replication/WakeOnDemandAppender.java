@@ -19,10 +19,10 @@ import org.apache.ratis.util.AwaitForSignal;
  * {@code LogAppenderBase.newAppendEntriesRequest}). It kept a core busy for most of the first second after a member
  * went down.
  */
-class WakefulAppender extends GrpcLogAppender {
+class WakeOnDemandAppender extends GrpcLogAppender {
     private final AppenderSignal signal;
 
-    WakefulAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+    WakeOnDemandAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
         this.signal = new AppenderSignal(follower.getName());
     }

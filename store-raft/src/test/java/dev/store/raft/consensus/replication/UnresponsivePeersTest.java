@@ -10,17 +10,17 @@ import java.util.function.LongFunction;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@link SilentPeers}. */
-class SilentPeersTest {
+/** Tests {@link UnresponsivePeers}. */
+class UnresponsivePeersTest {
     private static final RaftPeerId MEMBER = RaftPeerId.valueOf("n2");
 
     private long second;
     private final List<Long> reconnects = new ArrayList<>();
-    private final SilentPeers silent = new SilentPeers(
+    private final UnresponsivePeers silent = new UnresponsivePeers(
             Duration.ofSeconds(5), () -> Duration.ofSeconds(second).toNanos(), member -> reconnects.add(second));
 
     @Test
-    void aSilentMemberIsReconnectedAtGrowingButBoundedIntervals() {
+    void anUnresponsiveMemberIsReconnectedWithBoundedBackoff() {
         runUntil(75, now -> "unchanged");
 
         assertThat(reconnects).containsExactly(5L, 15L, 30L, 50L, 70L);

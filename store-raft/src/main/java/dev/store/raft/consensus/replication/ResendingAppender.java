@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * ({@code GrpcLogAppender.resetClient}), and heartbeats do not move the match index, so a write that needs this
  * follower would wait for the next write.
  */
-class ForgivingAppender extends SnapshotAppender {
-    ForgivingAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+class ResendingAppender extends SnapshotAppender {
+    ResendingAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
     }
 

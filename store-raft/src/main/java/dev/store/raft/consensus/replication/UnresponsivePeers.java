@@ -18,21 +18,21 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * <p>Used by one thread.
  */
-final class SilentPeers {
+final class UnresponsivePeers {
     /** Repeated reconnects wait longer, up to this many timeouts, so that an overloaded member can finish its handshake. */
     private static final int MAX_BACKOFF = 4;
 
     private final long timeoutNanos;
     private final LongSupplier nanoTime;
     private final Consumer<RaftPeerId> reconnect;
-    private final Map<RaftPeerId, Silence> silences = new HashMap<>();
+    private final Map<RaftPeerId, Stall> silences = new HashMap<>();
 
     /**
      * A member's last progress, the time since which it is unchanged, and the number of reconnects during that time.
      */
-    private record Silence(Object progress, long sinceNanos, int reconnects) {}
+    private record Stall(Object progress, long sinceNanos, int reconnects) {}
 
-    SilentPeers(Duration timeout, LongSupplier nanoTime, Consumer<RaftPeerId> reconnect) {
+    UnresponsivePeers(Duration timeout, LongSupplier nanoTime, Consumer<RaftPeerId> reconnect) {
         this.timeoutNanos = timeout.toNanos();
         this.nanoTime = nanoTime;
         this.reconnect = reconnect;
@@ -41,11 +41,11 @@ final class SilentPeers {
     /** Reports that a response is expected from a member; {@code progress} is a value that changes when it arrives. */
     void expecting(RaftPeerId member, Object progress) {
         long now = nanoTime.getAsLong();
-        Silence silence = silences.get(member);
+        Stall silence = silences.get(member);
         if (silence == null || !silence.progress.equals(progress)) {
-            silences.put(member, new Silence(progress, now, 0));
+            silences.put(member, new Stall(progress, now, 0));
         } else if (now - silence.sinceNanos >= timeoutNanos * Math.min(silence.reconnects + 1, MAX_BACKOFF)) {
-            silences.put(member, new Silence(progress, now, silence.reconnects + 1));
+            silences.put(member, new Stall(progress, now, silence.reconnects + 1));
             reconnect.accept(member);
         }
     }
