@@ -5,7 +5,7 @@ import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.log.CommitIndexMarkerFile;
 import dev.store.raft.consensus.log.LogEndCheck;
 import dev.store.raft.consensus.replication.PeerMonitor;
-import dev.store.raft.consensus.snapshot.ArrivingSnapshots;
+import dev.store.raft.consensus.snapshot.IncomingSnapshotCleaner;
 import dev.store.raft.consensus.snapshot.SnapshotSchedule;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.snapshot.SnapshotWriter;
@@ -44,7 +44,7 @@ final class Housekeeping {
                 core.options().storage(), core.snapshots(), core.raft()::takeSnapshot, new Progress(core));
         every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
-        every(500, snapshots::look);
+        every(500, snapshots::check);
         CommitIndexMarkerFile mark = new CommitIndexMarkerFile(
                 core.options().dataDirectory(),
                 () -> core.raft().division().getRaftLog().getLastCommittedIndex());
@@ -53,7 +53,7 @@ final class Housekeeping {
         every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
         every(1_000, core.disk()::check);
         every(1_000, core.status()::measure);
-        every(2_000, new ArrivingSnapshots(core.options().dataDirectory(), System::nanoTime)::look);
+        every(2_000, new IncomingSnapshotCleaner(core.options().dataDirectory(), System::nanoTime)::cleanUp);
     }
 
     /** Exposes the replica's progress to the snapshot schedule. */

@@ -24,7 +24,7 @@ import dev.store.raft.consensus.replication.Appenders;
 import dev.store.raft.consensus.replication.CaughtUpMembers;
 import dev.store.raft.consensus.replication.CommitNotifier;
 import dev.store.raft.consensus.replication.RaftPort;
-import dev.store.raft.consensus.snapshot.LiveFolders;
+import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.keyspace.Keyspace;
@@ -119,7 +119,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = new EmptyStart(options, parts.members(), parts.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
-        LiveFolders live = new LiveFolders(
+        LiveDirectories live = new LiveDirectories(
                 options.dataDirectory(), directory -> parts.keyspaces().open(directory, watches.listener(), parts.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());

@@ -8,7 +8,7 @@ import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.replication.PersistentState;
 import dev.store.raft.consensus.replication.RaftSettings;
-import dev.store.raft.consensus.snapshot.LiveFolders;
+import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.LogPosition;
@@ -51,12 +51,12 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             "the Raft log can no longer be written; check the disk, then start this member again";
 
     private final SnapshotStore snapshots;
-    private final LiveFolders live;
+    private final LiveDirectories live;
     private final KeyspaceHolder holder;
     private final AppliedIndex appliedIndex;
     private final Events events;
     /** The keyspace that the apply thread writes to. Only that thread replaces it. */
-    private volatile LiveFolders.@Nullable Live current;
+    private volatile LiveDirectories.@Nullable Live current;
 
     private final FollowerLogNeeds logNeeds = new FollowerLogNeeds();
     private volatile @Nullable LogRetention retention;
@@ -98,7 +98,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     StoreStateMachine(
             SnapshotStore snapshots,
-            LiveFolders live,
+            LiveDirectories live,
             KeyspaceHolder holder,
             AppliedIndex appliedIndex,
             Events events) {
@@ -139,8 +139,8 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         }
     }
 
-    private void use(LiveFolders.Live next) throws IOException {
-        LiveFolders.Live previous = current;
+    private void use(LiveDirectories.Live next) throws IOException {
+        LiveDirectories.Live previous = current;
         current = next;
         Keyspace keyspace = next.keyspace();
         LogPosition position = keyspace.applied();
@@ -150,7 +150,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         boolean same = snapshot != null && snapshot.position().getIndex() == position.index();
         applied = snapshot != null && same ? snapshot.position() : TermIndex.valueOf(position.term(), position.index());
         if (same) {
-            snapshots.noteRevision(keyspace.revision());
+            snapshots.recordRevision(keyspace.revision());
         }
         holder.replace(keyspace, previous == null ? () -> {} : previous::discard);
         appliedIndex.advance(position.index(), keyspace.revision());
@@ -351,7 +351,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
                 return RaftLog.INVALID_LOG_INDEX;
             }
             long start = System.nanoTime();
-            Path directory = snapshots.newCheckpointFolder(position);
+            Path directory = snapshots.newCheckpointDirectory(position);
             keyspace().checkpoint(directory);
             if (!snapshots.publish(directory, position, keyspace().revision())) {
                 LOG.info(
@@ -417,7 +417,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     }
 
     private Keyspace keyspace() {
-        LiveFolders.Live now = current;
+        LiveDirectories.Live now = current;
         if (now == null) {
             throw new IllegalStateException("keyspace: not open");
         }

@@ -4,7 +4,7 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.proposal.Proposer;
-import dev.store.raft.consensus.snapshot.SnapshotParts;
+import dev.store.raft.consensus.snapshot.SnapshotChunks;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import java.io.File;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ public final class RaftSettings {
         // waiting on a stream to a dead follower, because StreamObserverWithTimeout.acquire never sees the error. A
         // follower that has restarted receives nothing during that time.
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, millis(2_000));
-        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, SnapshotParts.UNANSWERED);
+        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, SnapshotChunks.MAX_IN_FLIGHT);
     }
 
     private static void timings(RaftProperties p, ReplicaOptions.Timings timings) {

@@ -2,8 +2,8 @@ package dev.store.raft.consensus.replication;
 
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
-import dev.store.raft.consensus.snapshot.PartBuffers;
-import dev.store.raft.consensus.snapshot.SnapshotParts;
+import dev.store.raft.consensus.snapshot.ChunkBuffers;
+import dev.store.raft.consensus.snapshot.SnapshotChunks;
 import dev.store.raft.consensus.snapshot.SnapshotPins;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.transport.PeerRoutes;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An appender that sends snapshots in chunks ({@link SnapshotParts}), and pins each snapshot until its transfer is
+ * An appender that sends snapshots in chunks ({@link SnapshotChunks}), and pins each snapshot until its transfer is
  * over. It also logs the result, because Ratis' own log messages about it are suppressed.
  */
 class SnapshotAppender extends WakeOnDemandAppender {
@@ -39,7 +39,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
     private static final long RETRY_NANOS = 500_000_000L;
 
     private final PersistentState persistent;
-    private final PartBuffers buffers = SnapshotParts.buffers();
+    private final ChunkBuffers buffers = SnapshotChunks.buffers();
     /** The log index of the snapshot that is being sent; -1 for none. */
     private volatile long sending = -1;
 
@@ -49,7 +49,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
     private long warnedAt = System.nanoTime() - WARN_INTERVAL_NANOS;
 
     /** One attempt to send a snapshot. */
-    private record Transfer(SnapshotPins.Pin pin, SnapshotParts parts, long index, long beganNanos) {}
+    private record Transfer(SnapshotPins.Pin pin, SnapshotChunks parts, long index, long beganNanos) {}
 
     SnapshotAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
@@ -63,7 +63,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
         sending = snapshot.getIndex();
         SnapshotPins.Pin pin = store.pins().pin(snapshot.getTermIndex());
         // A notification request has all the fields that a chunk request needs, except the data.
-        SnapshotParts parts = new SnapshotParts(
+        SnapshotChunks parts = new SnapshotChunks(
                 requestId,
                 snapshot,
                 store.getSnapshotDir().toPath(),

@@ -15,9 +15,9 @@ final class InstalledFiles {
     private InstalledFiles() {}
 
     /** Whether every file in the directory has a digest file and matches it. */
-    static boolean intact(Path folder) throws IOException {
+    static boolean intact(Path directory) throws IOException {
         int checked = 0;
-        for (Path file : Directories.files(folder)) {
+        for (Path file : Directories.files(directory)) {
             if (!SnapshotFiles.isState(file)) {
                 continue;
             }

@@ -49,9 +49,9 @@ public final class RestoredCluster {
     }
 
     /** Writes the marker file into the data directory of a founding member. */
-    static void mark(Path dataFolder) throws IOException {
+    static void mark(Path dataDirectory) throws IOException {
         String text = "made from a backup; the first leader raises the revision\n";
-        Directories.writeAtomically(dataFolder.resolve(MARK), text.getBytes(StandardCharsets.UTF_8));
+        Directories.writeAtomically(dataDirectory.resolve(MARK), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

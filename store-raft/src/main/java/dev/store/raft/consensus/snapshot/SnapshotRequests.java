@@ -14,11 +14,11 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
  * Ratis gets a very long timeout, and a request that fails by an earlier request's timeout is retried.
  */
 final class SnapshotRequests {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Ratis retains each request for this long. */
     private static final long RATIS_TIMEOUT_MS = Duration.ofHours(1).toMillis();
 
-    private static final int MOST_REQUESTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private SnapshotRequests() {}
 
@@ -29,12 +29,12 @@ final class SnapshotRequests {
 
     /** Completes when the requested snapshot exists, or fails after a timeout. */
     static CompletableFuture<RaftClientReply> take(Taker ratis) throws IOException {
-        return take(ratis, MOST_REQUESTS)
-                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        return take(ratis, MAX_ATTEMPTS)
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
                                 ? new IOException(
-                                        "the apply thread did not take it within " + PATIENCE.toSeconds() + " s")
+                                        "the apply thread did not take it within " + TIMEOUT.toSeconds() + " s")
                                 : failure));
     }
 

@@ -47,37 +47,37 @@ public final class SnapshotRestore {
      * @param file a file that {@code Replica.writeSnapshot} wrote
      * @param member the name of the member that will own the directory
      * @param groupId the id of the new cluster; must differ from that of the old cluster
-     * @param dataFolder must be empty or missing
+     * @param dataDirectory must be empty or missing
      * @throws ReplicaException if the file is damaged or the directory cannot be used; no usable data is left behind
      */
-    public static Restored restore(Path file, String member, UUID groupId, Path dataFolder, Clock clock) {
-        Path folder = dataFolder.toAbsolutePath().normalize();
+    public static Restored restore(Path file, String member, UUID groupId, Path dataDirectory, Clock clock) {
+        Path directory = dataDirectory.toAbsolutePath().normalize();
         try {
-            List<Path> found = PrivateDirectory.contents(folder);
+            List<Path> found = PrivateDirectory.contents(directory);
             if (!found.isEmpty()) {
-                throw new ReplicaException("data directory " + folder + ": not empty, it contains "
+                throw new ReplicaException("data directory " + directory + ": not empty, it contains "
                         + found.get(0).getFileName() + (found.size() > 1 ? " and " + (found.size() - 1) + " more" : "")
                         + " (expected: an empty or new directory)");
             }
-            PrivateDirectory.prepare(folder);
+            PrivateDirectory.prepare(directory);
             try (ZipFile zip = new ZipFile(file.toFile())) {
-                return extract(zip, member, groupId, folder, clock);
+                return extract(zip, member, groupId, directory, clock);
             } catch (IOException | RuntimeException e) {
-                deleteContents(folder, e);
+                deleteContents(directory, e);
                 throw e;
             }
         } catch (ZipException e) {
             throw new ReplicaException(
                     "snapshot " + file + ": not a snapshot file, or truncated: " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new ReplicaException("snapshot " + file + ": cannot be restored to " + folder + ": " + e, e);
+            throw new ReplicaException("snapshot " + file + ": cannot be restored to " + directory + ": " + e, e);
         }
     }
 
     /** The directory itself stays, because it may be a mount point. */
-    private static void deleteContents(Path folder, Exception failure) {
+    private static void deleteContents(Path directory, Exception failure) {
         try {
-            for (Path entry : PrivateDirectory.contents(folder)) {
+            for (Path entry : PrivateDirectory.contents(directory)) {
                 Directories.delete(entry);
             }
         } catch (IOException e) {
@@ -85,7 +85,7 @@ public final class SnapshotRestore {
         }
     }
 
-    private static Restored extract(ZipFile zip, String member, UUID groupId, Path folder, Clock clock)
+    private static Restored extract(ZipFile zip, String member, UUID groupId, Path directory, Clock clock)
             throws IOException {
         SnapshotManifest manifest = SnapshotManifest.decode(read(zip, SnapshotWriter.MANIFEST));
         if (manifest.groupId().equals(groupId.toString())) {
@@ -93,7 +93,7 @@ public final class SnapshotRestore {
                     + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
                     + " members of the two clusters never mix)");
         }
-        Path snapshot = folder.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());
+        Path snapshot = directory.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());
         for (SnapshotManifest.Content content : manifest.files()) {
             Path target = snapshot.resolve(content.path()).normalize();
             if (!target.startsWith(snapshot)) {
@@ -105,8 +105,8 @@ public final class SnapshotRestore {
         Directories.writeAtomically(
                 snapshot.resolve(SnapshotFiles.COMPLETE),
                 (manifest.revision() + "\n").getBytes(StandardCharsets.US_ASCII));
-        RestoredCluster.mark(folder);
-        DataDirectory.write(folder, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
+        RestoredCluster.mark(directory);
+        DataDirectory.write(directory, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
         return new Restored(manifest.index(), manifest.revision(), manifest.groupId());
     }
 

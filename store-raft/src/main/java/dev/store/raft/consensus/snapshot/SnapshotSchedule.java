@@ -22,7 +22,7 @@ public final class SnapshotSchedule {
     private long bytesAtLast;
     private long lastNanos = System.nanoTime();
     private long indexAtLast = -1;
-    private boolean underWay;
+    private boolean inFlight;
 
     /** The member's apply progress, and access to its state. */
     public interface Progress {
@@ -46,7 +46,7 @@ public final class SnapshotSchedule {
     }
 
     /** Takes a snapshot if one is due. Called by one thread, which may block on disk I/O. */
-    public void look() {
+    public void check() {
         SnapshotStore.Snapshot newest = snapshots.latest();
         long snapshotIndex = newest == null ? -1 : newest.position().getIndex();
         if (snapshotIndex != indexAtLast) {
@@ -60,26 +60,26 @@ public final class SnapshotSchedule {
         boolean late = !after.isZero()
                 && System.nanoTime() - lastNanos >= after.toNanos()
                 && progress.appliedIndex() > snapshotIndex;
-        if ((enough || late) && !underWay()) {
+        if ((enough || late) && !inFlight()) {
             take();
         }
     }
 
-    private synchronized boolean underWay() {
-        return underWay;
+    private synchronized boolean inFlight() {
+        return inFlight;
     }
 
-    private synchronized void setUnderWay(boolean now) {
-        underWay = now;
+    private synchronized void setInFlight(boolean now) {
+        inFlight = now;
     }
 
     private void take() {
         // Flush in advance, so that the snapshot blocks the apply thread for less time.
         progress.flush();
-        setUnderWay(true);
+        setInFlight(true);
         try {
             var unused = SnapshotRequests.take(ratis).whenComplete((reply, failure) -> {
-                setUnderWay(false);
+                setInFlight(false);
                 if (failure != null || !reply.isSuccess()) {
                     LOG.warn(
                             "cannot take a snapshot: {}",
@@ -87,7 +87,7 @@ public final class SnapshotSchedule {
                 }
             });
         } catch (IOException e) {
-            setUnderWay(false);
+            setInFlight(false);
             LOG.warn("cannot take a snapshot: {}", ReplicaException.describe(e));
         }
     }

@@ -44,7 +44,7 @@ public final class SnapshotStore implements StateMachineStorage {
     /** The revision of an installed snapshot is unknown until a keyspace is opened from it. */
     private static final long UNKNOWN_REVISION = -1;
 
-    private final Path folder;
+    private final Path directory;
     private final Path work;
     private final SnapshotPins pins = new SnapshotPins();
     private final Object changing = new Object();
@@ -53,26 +53,26 @@ public final class SnapshotStore implements StateMachineStorage {
     /** Guarded by {@link #changing}. */
     private boolean handedOver;
 
-    public SnapshotStore(Path dataFolder) {
-        this.folder = dataFolder.resolve("snapshots");
-        this.work = dataFolder.resolve("snapshots-tmp");
+    public SnapshotStore(Path dataDirectory) {
+        this.directory = dataDirectory.resolve("snapshots");
+        this.work = dataDirectory.resolve("snapshots-tmp");
     }
 
     /** One snapshot. */
     public record Snapshot(
-            Path folder, TermIndex position, long revision, SnapshotInfo info, long bytes, long takenAtMs) {}
+            Path directory, TermIndex position, long revision, SnapshotInfo info, long bytes, long takenAtMs) {}
 
     /** Creates the directories, deletes incomplete work, and finds the latest snapshot. */
     public void open() throws IOException {
-        for (Path entry : Directories.list(parent(folder))) {
+        for (Path entry : Directories.list(parent(directory))) {
             // Left by Ratis if the process died while it replaced the directory.
-            if (entry.getFileName().toString().startsWith(folder.getFileName() + ".tmp")) {
+            if (entry.getFileName().toString().startsWith(directory.getFileName() + ".tmp")) {
                 Directories.delete(entry);
             }
         }
         Directories.delete(work);
         Files.createDirectories(work);
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         adoptInstalled();
     }
 
@@ -92,7 +92,7 @@ public final class SnapshotStore implements StateMachineStorage {
         synchronized (changing) {
             handedOver = false;
         }
-        for (Path entry : Directories.list(folder)) {
+        for (Path entry : Directories.list(directory)) {
             if (!NAME.matcher(entry.getFileName().toString()).matches()) {
                 continue;
             }
@@ -111,7 +111,7 @@ public final class SnapshotStore implements StateMachineStorage {
     /**
      * Returns the path for a new checkpoint. It does not exist yet, and is on the same file system as the snapshots.
      */
-    public Path newCheckpointFolder(TermIndex position) throws IOException {
+    public Path newCheckpointDirectory(TermIndex position) throws IOException {
         Path target = work.resolve("checkpoint-" + position.getTerm() + "_" + position.getIndex());
         Directories.delete(target);
         return target;
@@ -129,10 +129,10 @@ public final class SnapshotStore implements StateMachineStorage {
                 Directories.delete(checkpoint);
                 return false;
             }
-            Path target = folder.resolve(position.getTerm() + "_" + position.getIndex());
+            Path target = directory.resolve(position.getTerm() + "_" + position.getIndex());
             Directories.delete(target);
             Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
-            Directories.syncOne(folder);
+            Directories.syncOne(directory);
             refresh();
             return true;
         }
@@ -146,10 +146,10 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /** Records the revision of the latest snapshot, as read from the keyspace that was opened from it. */
-    public void noteRevision(long revision) throws IOException {
+    public void recordRevision(long revision) throws IOException {
         Snapshot newest = latest;
         if (newest != null && newest.revision() == UNKNOWN_REVISION) {
-            complete(newest.folder(), revision);
+            complete(newest.directory(), revision);
             refresh();
         }
     }
@@ -179,7 +179,7 @@ public final class SnapshotStore implements StateMachineStorage {
     /** The complete snapshots, latest first. */
     private List<Snapshot> all() throws IOException {
         List<Snapshot> all = new ArrayList<>();
-        for (Path entry : Directories.list(folder)) {
+        for (Path entry : Directories.list(directory)) {
             Matcher name = NAME.matcher(entry.getFileName().toString());
             if (name.matches() && Files.exists(entry.resolve(SnapshotFiles.COMPLETE))) {
                 all.add(read(entry, TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))));
@@ -230,14 +230,14 @@ public final class SnapshotStore implements StateMachineStorage {
         List<Snapshot> all = all();
         for (Snapshot old : all.subList(Math.min(KEPT, all.size()), all.size())) {
             if (!pins.holds(old.position())) {
-                Directories.delete(old.folder());
+                Directories.delete(old.directory());
             }
         }
     }
 
     @Override
     public File getSnapshotDir() {
-        return folder.toFile();
+        return directory.toFile();
     }
 
     @Override

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotWriter {
     static final String MANIFEST = "MANIFEST";
     static final String STATE = "state/";
-    private static final int MOST_REQUESTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final ReplicaOptions options;
     private final SnapshotStore snapshots;
@@ -76,7 +76,7 @@ public final class SnapshotWriter {
                                         newest != null && newest.position().getIndex() < atLeast;
                                 // An older snapshot comes from another request, made before the last entries were
                                 // applied.
-                                return older && requests < MOST_REQUESTS
+                                return older && requests < MAX_ATTEMPTS
                                         ? write(file, atLeast, requests + 1)
                                         : CompletableFuture.completedFuture(pack(file));
                             },
@@ -98,7 +98,7 @@ public final class SnapshotWriter {
             // Use private hard links, because a newer snapshot may replace this one meanwhile.
             Directories.delete(linked);
             Files.createDirectories(linked);
-            SnapshotFiles.copyState(snapshot.folder(), linked);
+            SnapshotFiles.copyState(snapshot.directory(), linked);
             SnapshotManifest manifest = manifest(snapshot, linked);
             zip(file, manifest, linked);
             return new SnapshotFile(
@@ -144,9 +144,9 @@ public final class SnapshotWriter {
         Directories.syncOne(file);
     }
 
-    private static void deleteQuietly(Path folder) {
+    private static void deleteQuietly(Path directory) {
         try {
-            Directories.delete(folder);
+            Directories.delete(directory);
         } catch (IOException e) {
             // The next start deletes it.
             return;

@@ -15,15 +15,15 @@ class SnapshotFilesTest {
     private static final Path OTHER_FILE_SYSTEM = Path.of("/dev/shm");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     @Tag("full")
     void tablesAreCopiedWhereTheyCannotBeLinked() throws IOException {
-        Files.writeString(folder.resolve("000001.sst"), "table");
+        Files.writeString(directory.resolve("000001.sst"), "table");
         Path target = Files.createTempDirectory(OTHER_FILE_SYSTEM, "store-test");
         try {
-            SnapshotFiles.copyState(folder, target);
+            SnapshotFiles.copyState(directory, target);
 
             assertThat(target.resolve("000001.sst")).hasContent("table");
         } finally {

@@ -22,7 +22,7 @@ class SnapshotRequestsTest {
     }
 
     @Test
-    void aRequestThatEndsByTheTimeoutOfAnEarlierOneIsMadeAgain() throws IOException {
+    void aRequestThatFailsByAnEarlierRequestsTimeoutIsRetried() throws IOException {
         CompletableFuture<RaftClientReply> taken = take();
         assertThat(replies).containsExactly(second);
 
@@ -34,7 +34,7 @@ class SnapshotRequestsTest {
     }
 
     @Test
-    void otherFailuresAreTheAnswer() throws IOException {
+    void otherFailuresArePropagated() throws IOException {
         CompletableFuture<RaftClientReply> taken = take();
 
         first.completeExceptionally(new IOException("no space left"));

@@ -97,7 +97,7 @@ class SnapshotStoreTest {
     }
 
     private boolean publish(long index) throws IOException {
-        Path checkpoint = store.newCheckpointFolder(position(index));
+        Path checkpoint = store.newCheckpointDirectory(position(index));
         Files.createDirectories(checkpoint);
         Files.writeString(checkpoint.resolve("000001.sst"), "state " + index);
         return store.publish(checkpoint, position(index), index);

@@ -14,23 +14,23 @@ import org.slf4j.LoggerFactory;
  * and abandons it when the transfer fails. A follower on an unreliable network would fill its disk with partial
  * snapshots.
  */
-public final class ArrivingSnapshots {
+public final class IncomingSnapshotCleaner {
     /** How long a directory may stay unchanged. It is longer than Ratis' timeout for a chunk. */
-    static final long PATIENCE_NANOS = 60_000_000_000L;
+    static final long STALE_AFTER_NANOS = 60_000_000_000L;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ArrivingSnapshots.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshotCleaner.class);
     /** The directory prefix that Ratis' SnapshotManager uses. */
     private static final String PREFIX = "snapshot-";
 
-    private final Path folder;
+    private final Path directory;
     private final LongSupplier nanos;
     private Map<Path, Seen> seen = Map.of();
 
     /** The size of a directory, and when that size was first seen. */
     private record Seen(long bytes, long atNanos) {}
 
-    public ArrivingSnapshots(Path dataFolder, LongSupplier nanos) {
-        this.folder = dataFolder.resolve("snapshots-tmp");
+    public IncomingSnapshotCleaner(Path dataDirectory, LongSupplier nanos) {
+        this.directory = dataDirectory.resolve("snapshots-tmp");
         this.nanos = nanos;
     }
 
@@ -38,12 +38,12 @@ public final class ArrivingSnapshots {
      * Deletes directories that have stopped growing. It does so at once if another one is growing, because only one
      * transfer can be active. Called periodically.
      */
-    public void look() {
+    public void cleanUp() {
         long now = nanos.getAsLong();
         Map<Path, Seen> found = new HashMap<>();
         boolean grown = false;
         try {
-            for (Path entry : Directories.list(folder)) {
+            for (Path entry : Directories.list(directory)) {
                 if (entry.getFileName().toString().startsWith(PREFIX)) {
                     long bytes = Directories.bytes(entry);
                     Seen before = seen.get(entry);
@@ -55,9 +55,9 @@ public final class ArrivingSnapshots {
                     }
                 }
             }
-            long patience = grown ? 0 : PATIENCE_NANOS;
+            long timeout = grown ? 0 : STALE_AFTER_NANOS;
             for (Map.Entry<Path, Seen> entry : Map.copyOf(found).entrySet()) {
-                if (now - entry.getValue().atNanos() > patience) {
+                if (now - entry.getValue().atNanos() > timeout) {
                     Directories.delete(entry.getKey());
                     found.remove(entry.getKey());
                     LOG.info(
@@ -68,7 +68,7 @@ public final class ArrivingSnapshots {
             }
         } catch (IOException e) {
             // Ratis moves a directory away when its transfer is complete.
-            LOG.debug("{}: {}", folder, e.toString());
+            LOG.debug("{}: {}", directory, e.toString());
         }
         seen = found;
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * <p>The references are weak. A buffer lives only while a request refers to it, so a leader that sends no snapshot
  * holds none.
  */
-public final class PartBuffers {
+public final class ChunkBuffers {
     private final int bytes;
     private final List<WeakReference<byte[]>> buffers = new ArrayList<>();
     private int next;
@@ -19,7 +19,7 @@ public final class PartBuffers {
      * @param count the number of chunks after which a buffer is reused
      * @param bytes the size of each buffer
      */
-    PartBuffers(int count, int bytes) {
+    ChunkBuffers(int count, int bytes) {
         this.bytes = bytes;
         for (int i = 0; i < count; i++) {
             buffers.add(new WeakReference<>(null));

@@ -33,17 +33,17 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link SnapshotParts}. */
-class SnapshotPartsTest {
+/** Tests {@link SnapshotChunks}. */
+class SnapshotChunksTest {
     private static final int MIB = 1 << 20;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void requestsThatRatisHoldsOnToTakeNoMoreMemoryThanThoseThatAreUnderWay() throws IOException {
-        Path table = folder.resolve("3_9/000007.sst");
-        Files.createDirectories(folder.resolve("3_9"));
+    void requestsThatRatisRetainsUseNoMoreMemoryThanThoseInFlight() throws IOException {
+        Path table = directory.resolve("3_9/000007.sst");
+        Files.createDirectories(directory.resolve("3_9"));
         try (RandomAccessFile sparse = new RandomAccessFile(table.toFile(), "rw")) {
             sparse.setLength(64L * MIB + 1);
         }
@@ -57,7 +57,7 @@ class SnapshotPartsTest {
             buffers.add(buffer(request.getSnapshotChunk().getFileChunks(0).getData()));
         }
         assertThat(buffers.stream().mapToLong(buffer -> buffer.length).sum())
-                .isLessThanOrEqualTo((SnapshotParts.UNANSWERED + 1L) * MIB);
+                .isLessThanOrEqualTo((SnapshotChunks.MAX_IN_FLIGHT + 1L) * MIB);
     }
 
     @Test
@@ -70,17 +70,17 @@ class SnapshotPartsTest {
             content.put("sm/3_9/" + length + ".sst", bytes);
         }
         List<Path> files = new ArrayList<>();
-        Files.createDirectories(folder.resolve("3_9"));
+        Files.createDirectories(directory.resolve("3_9"));
         for (Map.Entry<String, byte[]> file : content.entrySet()) {
-            files.add(Files.write(folder.resolve(file.getKey().substring(3)), file.getValue()));
+            files.add(Files.write(directory.resolve(file.getKey().substring(3)), file.getValue()));
         }
 
         Receiver receiver = new Receiver();
         Queue<InstallSnapshotRequestProto> unanswered = new ArrayDeque<>();
-        SnapshotParts parts = parts(files.toArray(Path[]::new));
+        SnapshotChunks parts = parts(files.toArray(Path[]::new));
         while (parts.hasNext()) {
             unanswered.add(parts.next());
-            if (unanswered.size() > SnapshotParts.UNANSWERED) {
+            if (unanswered.size() > SnapshotChunks.MAX_IN_FLIGHT) {
                 receiver.take(unanswered.remove().getSnapshotChunk());
             }
         }
@@ -95,8 +95,8 @@ class SnapshotPartsTest {
 
     @Test
     void fileThatHasLostItsEndIsNamed() throws IOException {
-        Path file = Files.write(folder.resolve("000001.sst"), new byte[100]);
-        SnapshotParts parts = parts(file);
+        Path file = Files.write(directory.resolve("000001.sst"), new byte[100]);
+        SnapshotChunks parts = parts(file);
         Files.write(file, new byte[99]);
 
         assertThatThrownBy(parts::next)
@@ -104,12 +104,12 @@ class SnapshotPartsTest {
                 .hasMessageContaining("000001.sst");
     }
 
-    private SnapshotParts parts(Path... files) {
+    private SnapshotChunks parts(Path... files) {
         TermIndex position = TermIndex.valueOf(3, 9);
         FileListSnapshotInfo snapshot = new FileListSnapshotInfo(
                 List.of(files).stream().map(file -> new FileInfo(file, null)).toList(), position);
-        return new SnapshotParts(
-                "id", snapshot, folder, SnapshotParts.buffers(), InstallSnapshotRequestProto::getDefaultInstance);
+        return new SnapshotChunks(
+                "id", snapshot, directory, SnapshotChunks.buffers(), InstallSnapshotRequestProto::getDefaultInstance);
     }
 
     /** The array that backs a chunk. */

@@ -16,27 +16,27 @@ import org.slf4j.LoggerFactory;
  * Manages the RocksDB directories of the live keyspace, {@code <data>/db/live-<n>}, which are separate from the
  * snapshots. Each installed snapshot gets a new directory.
  */
-public final class LiveFolders {
-    private static final Logger LOG = LoggerFactory.getLogger(LiveFolders.class);
+public final class LiveDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveDirectories.class);
     private static final String PREFIX = "live-";
     private static final String PARTIAL = ".partial";
 
-    private final Path folder;
+    private final Path directory;
     private final Function<Path, Keyspace> opener;
 
-    public LiveFolders(Path dataFolder, Function<Path, Keyspace> opener) {
-        this.folder = dataFolder.resolve("db");
+    public LiveDirectories(Path dataDirectory, Function<Path, Keyspace> opener) {
+        this.directory = dataDirectory.resolve("db");
         this.opener = opener;
     }
 
     /** An open keyspace and its directory. */
-    public record Live(Path folder, Keyspace keyspace) {
+    public record Live(Path directory, Keyspace keyspace) {
         /** Deletes the directory of a closed keyspace. If that fails, the next start deletes it. */
         public void discard() {
             try {
-                Directories.delete(folder);
+                Directories.delete(directory);
             } catch (IOException e) {
-                LOG.warn("cannot delete the directory {} of the replaced state: {}", folder, e.toString());
+                LOG.warn("cannot delete the directory {} of the replaced state: {}", directory, e.toString());
             }
         }
     }
@@ -46,18 +46,18 @@ public final class LiveFolders {
      * snapshot. In either case, replaying the log brings it up to date.
      */
     public Live open(SnapshotStore.@Nullable Snapshot snapshot) throws IOException {
-        Files.createDirectories(folder);
-        List<Path> found = Directories.list(folder).stream()
+        Files.createDirectories(directory);
+        List<Path> found = Directories.list(directory).stream()
                 .filter(path -> number(path) >= 0)
-                .sorted(Comparator.comparingLong(LiveFolders::number))
+                .sorted(Comparator.comparingLong(LiveDirectories::number))
                 .toList();
-        for (Path entry : Directories.list(folder)) {
+        for (Path entry : Directories.list(directory)) {
             if (number(entry) < 0 || !entry.equals(found.get(found.size() - 1))) {
                 Directories.delete(entry);
             }
         }
         if (found.isEmpty()) {
-            return snapshot == null ? openAt(folder.resolve(PREFIX + 1)) : openFrom(snapshot);
+            return snapshot == null ? openAt(directory.resolve(PREFIX + 1)) : openFrom(snapshot);
         }
         Path newest = found.get(found.size() - 1);
         if (snapshot == null) {
@@ -67,7 +67,7 @@ public final class LiveFolders {
         try {
             live = openAt(newest);
         } catch (RuntimeException e) {
-            LOG.warn("cannot open the state in {}; rebuilding it from snapshot {}", newest, snapshot.folder(), e);
+            LOG.warn("cannot open the state in {}; rebuilding it from snapshot {}", newest, snapshot.directory(), e);
             return openFrom(snapshot);
         }
         if (live.keyspace().applied().index() >= snapshot.position().getIndex()) {
@@ -80,18 +80,18 @@ public final class LiveFolders {
 
     /** Creates and opens a new keyspace from a snapshot. */
     public Live openFrom(SnapshotStore.Snapshot snapshot) throws IOException {
-        long last = Directories.list(folder).stream()
-                .mapToLong(LiveFolders::number)
+        long last = Directories.list(directory).stream()
+                .mapToLong(LiveDirectories::number)
                 .max()
                 .orElse(0);
-        Path target = folder.resolve(PREFIX + (Math.max(0, last) + 1));
-        Path partial = folder.resolve(target.getFileName() + PARTIAL);
+        Path target = directory.resolve(PREFIX + (Math.max(0, last) + 1));
+        Path partial = directory.resolve(target.getFileName() + PARTIAL);
         Directories.delete(partial);
         Files.createDirectories(partial);
-        SnapshotFiles.copyState(snapshot.folder(), partial);
+        SnapshotFiles.copyState(snapshot.directory(), partial);
         Directories.sync(partial);
         Files.move(partial, target);
-        Directories.syncOne(folder);
+        Directories.syncOne(directory);
         return openAt(target);
     }
 

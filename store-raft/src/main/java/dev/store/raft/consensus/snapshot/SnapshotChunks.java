@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the InstallSnapshot requests for a follower, each with one chunk of a file. It is like Ratis'
- * {@code InstallSnapshotRequests}, but the chunks reuse {@link PartBuffers}.
+ * {@code InstallSnapshotRequests}, but the chunks reuse {@link ChunkBuffers}.
  *
  * <p>Ratis 3.3.0 retains each request for 16 s after sending it, even after its reply
  * ({@code StreamObserverWithTimeout.onNext} schedules a task that refers to it and is never canceled). With one buffer
  * per chunk, the leader's heap filled as fast as the network sent them. A buffer can be reused once its chunk has a
- * reply, and Ratis asks for the next request only when at most {@link #UNANSWERED} are in flight. If a chunk is
+ * reply, and Ratis asks for the next request only when at most {@link #MAX_IN_FLIGHT} are in flight. If a chunk is
  * nevertheless sent late, on an abandoned stream, the digest of its file does not match.
  */
-public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto>, AutoCloseable {
-    static final int PART_BYTES = 1 << 20;
+public final class SnapshotChunks implements Iterator<InstallSnapshotRequestProto>, AutoCloseable {
+    static final int CHUNK_BYTES = 1 << 20;
     /** The maximum number of chunks in flight. */
-    public static final int UNANSWERED = 8;
+    public static final int MAX_IN_FLIGHT = 8;
 
     private final String requestId;
     private final SnapshotInfo snapshot;
-    private final Path folder;
-    private final PartBuffers buffers;
+    private final Path directory;
+    private final ChunkBuffers buffers;
     private final Supplier<InstallSnapshotRequestProto> header;
     private final List<FileInfo> files;
     private final long totalBytes;
@@ -56,26 +56,26 @@ public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto
     private MessageDigest digest = MD5FileUtil.newMD5();
 
     /**
-     * @param folder the directory that the receiver replaces, which is the parent of the snapshot's directory
+     * @param directory the directory that the receiver replaces, which is the parent of the snapshot's directory
      * @param header creates a request with all fields except the chunk
      */
-    public SnapshotParts(
+    public SnapshotChunks(
             String requestId,
             SnapshotInfo snapshot,
-            Path folder,
-            PartBuffers buffers,
+            Path directory,
+            ChunkBuffers buffers,
             Supplier<InstallSnapshotRequestProto> header) {
         this.requestId = requestId;
         this.snapshot = snapshot;
-        this.folder = folder;
+        this.directory = directory;
         this.buffers = buffers;
         this.header = header;
         this.files = snapshot.getFiles();
         this.totalBytes = files.stream().mapToLong(FileInfo::getFileSize).sum();
     }
 
-    public static PartBuffers buffers() {
-        return new PartBuffers(UNANSWERED + 1, PART_BYTES);
+    public static ChunkBuffers buffers() {
+        return new ChunkBuffers(MAX_IN_FLIGHT + 1, CHUNK_BYTES);
     }
 
     public long totalBytes() {
@@ -127,7 +127,7 @@ public final class SnapshotParts implements Iterator<InstallSnapshotRequestProto
         boolean last = offset + length == info.getFileSize();
         FileChunkProto part = FileChunkProto.newBuilder()
                 // The receiver expects the snapshot directory under this name, whatever it is called here.
-                .setFilename(Path.of("sm").resolve(folder.relativize(path)).toString())
+                .setFilename(Path.of("sm").resolve(directory.relativize(path)).toString())
                 .setOffset(offset)
                 .setChunkIndex(partOfFile)
                 .setDone(last)

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link ArrivingSnapshots}. */
-class ArrivingSnapshotsTest {
+/** Tests {@link IncomingSnapshotCleaner}. */
+class IncomingSnapshotCleanerTest {
     private static final long SECOND = 1_000_000_000L;
 
     @TempDir
@@ -20,16 +20,16 @@ class ArrivingSnapshotsTest {
 
     private Path work = Path.of("");
     private long now = -5 * SECOND;
-    private ArrivingSnapshots arriving = new ArrivingSnapshots(Path.of(""), () -> 0);
+    private IncomingSnapshotCleaner arriving = new IncomingSnapshotCleaner(Path.of(""), () -> 0);
 
     @BeforeEach
     void open() throws IOException {
         work = Files.createDirectories(data.resolve("snapshots-tmp"));
-        arriving = new ArrivingSnapshots(data, () -> now);
+        arriving = new IncomingSnapshotCleaner(data, () -> now);
     }
 
     @Test
-    void whatABrokenTransferLeftGoesWhenTheNextOneBegins() throws IOException {
+    void anInterruptedTransferIsDeletedWhenTheNextOneBegins() throws IOException {
         receive("snapshot-a", 10);
         look();
         receive("snapshot-a", 10);
@@ -44,7 +44,7 @@ class ArrivingSnapshotsTest {
     }
 
     @Test
-    void ofTwoThatGrewSinceTheLastLookTheNextLookTellsWhichOneLives() throws IOException {
+    void ifTwoTransfersGrewTheNextCheckFindsTheActiveOne() throws IOException {
         receive("snapshot-a", 10);
         receive("snapshot-b", 10);
         look();
@@ -71,7 +71,7 @@ class ArrivingSnapshotsTest {
     }
 
     @Test
-    void whatOthersMakeInTheSameFolderIsLeftAlone() throws IOException {
+    void otherFilesInTheDirectoryAreLeftAlone() throws IOException {
         receive("export-1", 10);
         receive("checkpoint-3_9", 10);
         look();
@@ -83,7 +83,7 @@ class ArrivingSnapshotsTest {
     }
 
     @Test
-    void aFolderThatIsNotThereHoldsNothing() throws IOException {
+    void aMissingDirectoryIsIgnored() throws IOException {
         Directories.delete(work);
 
         look();
@@ -92,14 +92,14 @@ class ArrivingSnapshotsTest {
     }
 
     private void look() {
-        arriving.look();
+        arriving.cleanUp();
         now += 2 * SECOND;
     }
 
     /** Simulates the arrival of a chunk of an SST file. */
     private void receive(String transfer, int bytes) throws IOException {
-        Path folder = Files.createDirectories(work.resolve(transfer).resolve("3_9"));
+        Path directory = Files.createDirectories(work.resolve(transfer).resolve("3_9"));
         Files.write(
-                folder.resolve("000007.sst"), new byte[bytes], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                directory.resolve("000007.sst"), new byte[bytes], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 }
