@@ -1,7 +1,7 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.consensus.datadir.DataDirectory;
-import dev.store.raft.consensus.transport.FounderGate;
+import dev.store.raft.consensus.transport.FounderGuard;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -101,7 +101,7 @@ final class Supervisor {
      * moment after carrying it out.
      */
     private @Nullable String closed(boolean removed) {
-        FounderGate guard = core.raft().recipientCheck().founderGate();
+        FounderGuard guard = core.raft().recipientCheck().founderGuard();
         if (guard.isClosed() && core.machine().isDismissed()) {
             // The leader knows this node's predecessor under another id. EmptyStart restarts the node as a replacement.
             guard.noteClusterExists();

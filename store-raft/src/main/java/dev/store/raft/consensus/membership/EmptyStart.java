@@ -10,7 +10,7 @@ import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.membership.FounderRules.Verdict;
 import dev.store.raft.consensus.replication.RaftPort;
-import dev.store.raft.consensus.transport.FounderGate;
+import dev.store.raft.consensus.transport.FounderGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * lost its disk. If so, the node takes a new id and joins as a replacement.
  *
  * <p>The first round of requests runs before Ratis starts. If it decides nothing, as for the first node of a new
- * cluster, the node starts with a closed {@link FounderGate} and keeps asking. Ratis cannot change the id of a running
+ * cluster, the node starts with a closed {@link FounderGuard} and keeps asking. Ratis cannot change the id of a running
  * server, so a later decision for a replacement restarts the replica.
  */
 public final class EmptyStart {
@@ -78,7 +78,7 @@ public final class EmptyStart {
     }
 
     /** Blocks Raft traffic if nothing is decided yet. Must run before the Raft port opens. */
-    void guard(FounderGate founderGuard) {
+    void guard(FounderGuard founderGuard) {
         if (isUndecided()) {
             founderGuard.close(options.groupId());
         }
@@ -93,7 +93,7 @@ public final class EmptyStart {
 
     /** Asks again. Called periodically while {@link #isUndecided}; may block. */
     void poll(RaftPort raft) {
-        FounderGate founderGuard = raft.recipientCheck().founderGate();
+        FounderGuard founderGuard = raft.recipientCheck().founderGuard();
         if (!founderGuard.clusterExists()) {
             noClusterSeenAtNanos = System.nanoTime();
         }

@@ -93,7 +93,7 @@ final class MemberReplacer {
         boolean learner = raft.division().getRaftConf().getPeer(member.getId(), RaftPeerRole.LISTENER) != null;
         RaftPeer successor = RaftPort.as(
                 learner ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER,
-                RaftPeer.newBuilder(raft.endpoints().toldOf(member).of(member, member.getPriority()))
+                RaftPeer.newBuilder(raft.endpoints().announcedOf(member).of(member, member.getPriority()))
                         .setId(successors.get(member.getId()))
                         .build());
         CompletableFuture<Void> started = reconfiguration.tryReplace(member, successor);

@@ -215,7 +215,7 @@ public final class Membership {
         CompletableFuture<Void> alone = now.client().equals(to.client())
                 ? CompletableFuture.completedFuture(null)
                 : new DuplicateMemberCheck(raft.endpoints()).requireNotRunning(move.getId(), now.client());
-        return alone.thenRun(() -> raft.endpoints().told(member, to));
+        return alone.thenRun(() -> raft.endpoints().announced(member, to));
     }
 
     /**
@@ -230,12 +230,12 @@ public final class Membership {
         ClusterConfiguration now = configuration();
         boolean right = now.all().stream()
                 .allMatch(peer ->
-                        peer.getPriority() == 0 && raft.endpoints().toldOf(peer).equals(Endpoints.of(peer)));
+                        peer.getPriority() == 0 && raft.endpoints().announcedOf(peer).equals(Endpoints.of(peer)));
         if (right || !updatingAddresses.compareAndSet(false, true)) {
             return;
         }
         int priority = now.all().stream().allMatch(peer -> peer.getPriority() == 0) ? 1 : 0;
-        UnaryOperator<RaftPeer> there = peer -> raft.endpoints().toldOf(peer).of(peer, priority);
+        UnaryOperator<RaftPeer> there = peer -> raft.endpoints().announcedOf(peer).of(peer, priority);
         ClusterConfiguration next = new ClusterConfiguration(
                 now.voters().stream().map(there).toList(),
                 now.learners().stream().map(there).toList());

@@ -55,7 +55,7 @@ public final class MembershipUpkeep {
      */
     public void beforeStart() {
         relocation.requireNoDuplicate();
-        emptyStart.guard(raft.recipientCheck().founderGate());
+        emptyStart.guard(raft.recipientCheck().founderGuard());
     }
 
     /** Starts the periodic tasks, after Ratis has started and read the configuration. */

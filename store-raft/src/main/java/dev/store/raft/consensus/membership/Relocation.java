@@ -147,7 +147,7 @@ final class Relocation {
                     before,
                     here);
             for (RaftPeer member : raft.members()) {
-                set(member.getId().toString()).ifPresent(place -> endpoints.supposed(member, place));
+                set(member.getId().toString()).ifPresent(place -> endpoints.assumed(member, place));
             }
         }
         check();
@@ -161,7 +161,7 @@ final class Relocation {
                 checkOwnAddress(member, members);
             }
         }
-        endpoints.look(members);
+        endpoints.update(members);
         for (RaftPeer member : members) {
             if (!member.getId().equals(raft.self())) {
                 raft.routes().point(endpoints.of(member).of(member, member.getPriority()));
@@ -176,7 +176,7 @@ final class Relocation {
             save(new OwnEndpointsFile(here, listed));
             return;
         }
-        endpoints.told(self, here);
+        endpoints.announced(self, here);
         for (RaftPeer member : members) {
             if (!member.getId().equals(raft.self())) {
                 var unused = announce(endpoints.exactlyAt(endpoints.of(member).client()), here);

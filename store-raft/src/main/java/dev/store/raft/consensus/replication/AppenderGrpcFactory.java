@@ -59,7 +59,7 @@ final class AppenderGrpcFactory extends GrpcFactory {
         this.server = parameters == null ? null : parameters.get(SERVER, ServerReference.class);
         this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
         PeerCalls calls = parameters == null ? null : parameters.get(CALLS, PeerCalls.class);
-        this.dialing = calls == null ? null : calls.dialing();
+        this.dialing = calls == null ? null : calls.clientSslContext();
         this.links = parameters == null ? null : parameters.get(LINKS, LinkDialer.class);
     }
 

@@ -88,12 +88,12 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 : options.initialMembers().stream().map(this::peer).toList();
         this.appends = new PeerExecutor(new NamedThreads("peer-calls-" + self));
         this.recipientCheck = new RecipientCheck(self, this::mayHaveLostEntries);
-        PeerCalls.answerInline();
+        PeerCalls.handleResponsesInline();
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
         this.links = new LinkDialer(
-                self.toString(), calls.dialing(), peer -> endpoints.of(peer).raft());
+                self.toString(), calls.clientSslContext(), peer -> endpoints.of(peer).raft());
         Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls, links);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)

@@ -35,12 +35,12 @@ public final class DurableVotes implements ServerInterceptor {
         }
         ServerCall<Q, A> guarded = new SimpleForwardingServerCall<>(call) {
             @Override
-            public void sendMessage(A answer) {
-                if (answer instanceof RequestVoteReplyProto vote
+            public void sendMessage(A response) {
+                if (response instanceof RequestVoteReplyProto vote
                         && vote.getServerReply().getSuccess()) {
                     force.run();
                 }
-                super.sendMessage(answer);
+                super.sendMessage(response);
             }
         };
         return next.startCall(guarded, headers);

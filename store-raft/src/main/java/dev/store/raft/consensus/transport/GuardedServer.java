@@ -47,7 +47,7 @@ public final class GuardedServer implements InvocationHandler {
             return startElection(election);
         }
         if (request instanceof InstallSnapshotRequestProto part) {
-            return server.installSnapshot(StaleSnapshotParts.withoutOldConfiguration(division(), part));
+            return server.installSnapshot(StaleSnapshotChunks.withoutOldConfiguration(division(), part));
         }
         try {
             return method.invoke(server, arguments);

@@ -25,9 +25,9 @@ public final class KnownEndpoints implements MemberClients {
      *
      * @param from its addresses in the configuration
      * @param to its current addresses
-     * @param told whether the member itself announced them
+     * @param announced whether the member itself announced them
      */
-    private record Move(Endpoints from, Endpoints to, boolean told) {}
+    private record Move(Endpoints from, Endpoints to, boolean announced) {}
 
     /**
      * @param direct provides the client for an exact address
@@ -48,12 +48,12 @@ public final class KnownEndpoints implements MemberClients {
     }
 
     /** Records a member's new addresses, as announced by that member. */
-    public void told(RaftPeer member, Endpoints to) {
+    public void announced(RaftPeer member, Endpoints to) {
         moves.put(member.getId(), new Move(Endpoints.of(member), to, true));
     }
 
     /** Records a member's new addresses, as assumed from this member's settings. */
-    public void supposed(RaftPeer member, Endpoints to) {
+    public void assumed(RaftPeer member, Endpoints to) {
         moves.putIfAbsent(member.getId(), new Move(Endpoints.of(member), to, false));
     }
 
@@ -65,13 +65,13 @@ public final class KnownEndpoints implements MemberClients {
     }
 
     /** The addresses that the configuration should have for a member. Only announced addresses count. */
-    public Endpoints toldOf(RaftPeer member) {
+    public Endpoints announcedOf(RaftPeer member) {
         Move move = moves.get(member.getId());
-        return move != null && move.told ? of(member) : Endpoints.of(member);
+        return move != null && move.announced ? of(member) : Endpoints.of(member);
     }
 
     /** Updates the mapping from the members of the current configuration. */
-    public void look(Collection<RaftPeer> members) {
+    public void update(Collection<RaftPeer> members) {
         Map<String, String> now = new HashMap<>();
         for (RaftPeer member : members) {
             String client = of(member).client();

@@ -106,7 +106,7 @@ final class LinkNegotiator implements ProtocolNegotiator {
         private boolean accepts(byte mode) {
             return mode == LinkProtocol.TLS
                     ? encryption != null
-                    : mode == LinkProtocol.PLAIN && (encryption == null || encryption.takesPlain());
+                    : mode == LinkProtocol.PLAIN && (encryption == null || encryption.acceptsPlaintext());
         }
 
         private void startLink(ChannelHandlerContext context, boolean tls) {

@@ -48,8 +48,8 @@ public final class PeerCalls implements GrpcServices.Customizer {
     }
 
     /** The TLS context for outgoing connections; null without TLS. */
-    public @Nullable SslContext dialing() {
-        return encryption == null ? null : encryption.dialing();
+    public @Nullable SslContext clientSslContext() {
+        return encryption == null ? null : encryption.clientSslContext();
     }
 
     /** Names the server that handles the requests on replication links. Must be called before the port opens. */
@@ -69,7 +69,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
         builder.protocolNegotiator(new LinkNegotiator(encryption, this::newLinkReceiver))
                 .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
         // The last interceptor sees a call first.
-        return builder.intercept(self).intercept(new ServersOnly()).callExecutor(new ServerCallExecutorSupplier() {
+        return builder.intercept(self).intercept(new MemberRpcFilter()).callExecutor(new ServerCallExecutorSupplier() {
             @Override
             public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
                 return call.getMethodDescriptor().getFullMethodName().equals(APPEND) ? appends : null;
@@ -78,17 +78,17 @@ public final class PeerCalls implements GrpcServices.Customizer {
     }
 
     /**
-     * Makes all gRPC channels that Ratis creates from now on run their callbacks on an {@link AnswerExecutor}, and use
+     * Makes all gRPC channels that Ratis creates from now on run their callbacks on an {@link ResponseExecutor}, and use
      * {@link SnapshotReplyOrder}. Ratis 3.3.0 has no setting for either. The registry belongs to Ratis' relocated gRPC,
      * which nothing else in the process uses.
      */
-    public static void answerInline() {
+    public static void handleResponsesInline() {
         if (CHANNELS_SET.compareAndSet(false, true)) {
-            Executor answers = new AnswerExecutor(Executors.newCachedThreadPool(new NamedThreads("peer-answers")));
+            Executor responses = new ResponseExecutor(Executors.newCachedThreadPool(new NamedThreads("peer-answers")));
             InternalConfiguratorRegistry.setConfigurators(List.of(new InternalConfigurator() {
                 @Override
                 public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
-                    builder.executor(answers).intercept(new SnapshotReplyOrder());
+                    builder.executor(responses).intercept(new SnapshotReplyOrder());
                 }
             }));
         }

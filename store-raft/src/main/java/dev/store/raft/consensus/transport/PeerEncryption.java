@@ -68,7 +68,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
     }
 
     /** Whether other members may connect without TLS. */
-    boolean takesPlain() {
+    boolean acceptsPlaintext() {
         return tls.acceptsPlaintext();
     }
 
@@ -79,7 +79,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
     }
 
     /** The TLS context for outgoing connections; null if they use plaintext. */
-    public @Nullable SslContext dialing() {
+    public @Nullable SslContext clientSslContext() {
         return tls.dialsWithTls() ? context(SslContextBuilder.forClient().keyManager(tls.keyManager())) : null;
     }
 

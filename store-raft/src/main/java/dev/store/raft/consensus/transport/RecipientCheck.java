@@ -30,19 +30,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecipientCheck implements ServerInterceptor {
     /** Whether this member has an empty log, and other members may hold entries that it has lost. */
-    private final BooleanSupplier forgetful;
+    private final BooleanSupplier mayHaveLostEntries;
 
     private final RaftPeerId self;
     private final ByteString id;
     private final ByteString name;
-    private final FounderGate founderGate = new FounderGate();
+    private final FounderGuard founderAuthorizer = new FounderGuard();
     /** Since when a leader has been trying to add this node under its bare name; 0 if none is. */
     private volatile long addedByNameSince;
 
     private volatile boolean calledById;
 
-    public RecipientCheck(RaftPeerId self, BooleanSupplier forgetful) {
-        this.forgetful = forgetful;
+    public RecipientCheck(RaftPeerId self, BooleanSupplier mayHaveLostEntries) {
+        this.mayHaveLostEntries = mayHaveLostEntries;
         this.self = self;
         this.id = self.toByteString();
         this.name = ByteString.copyFromUtf8(RaftIds.name(self));
@@ -57,8 +57,8 @@ public final class RecipientCheck implements ServerInterceptor {
         return since != 0 && !calledById && System.nanoTime() - since > time.toNanos();
     }
 
-    public FounderGate founderGate() {
-        return founderGate;
+    public FounderGuard founderGuard() {
+        return founderAuthorizer;
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class RecipientCheck implements ServerInterceptor {
         if (request != null && !calledById) {
             calledById = true;
         }
-        String undecided = request == null ? null : founderGate.refusal(request, message);
+        String undecided = request == null ? null : founderAuthorizer.refusal(request, message);
         if (undecided != null) {
             return undecided;
         }
@@ -110,7 +110,7 @@ public final class RecipientCheck implements ServerInterceptor {
         // each start (LeaderElection.waitForResults).
         return message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0
-                        && forgetful.getAsBoolean()
+                        && mayHaveLostEntries.getAsBoolean()
                 ? "member " + self
                         + " has an empty data directory, and does not vote until a leader has sent it the log"
                 : null;

@@ -20,33 +20,33 @@ class DurableVotesTest {
     private final List<String> seen = new ArrayList<>();
 
     @Test
-    void aVoteLeavesAfterItsNoteWasForced() {
-        answer(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), () -> seen.add("forced"));
+    void aVoteIsSentAfterItWasSynced() {
+        response(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), () -> seen.add("forced"));
 
         assertThat(seen).containsExactly("forced", "sent");
     }
 
     @Test
-    void aVoteWhoseNoteCannotBeForcedDoesNotLeave() {
+    void aVoteThatCannotBeSyncedIsNotSent() {
         Runnable broken = () -> {
             throw new IllegalStateException("disk");
         };
 
-        assertThatThrownBy(() -> answer(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), broken))
+        assertThatThrownBy(() -> response(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), broken))
                 .hasMessage("disk");
         assertThat(seen).isEmpty();
     }
 
     @Test
     void aRefusalWaitsForNoDisk() {
-        answer(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(false), () -> seen.add("forced"));
+        response(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(false), () -> seen.add("forced"));
 
         assertThat(seen).containsExactly("sent");
     }
 
-    private <Q, A> void answer(MethodDescriptor<Q, A> method, A answer, Runnable force) {
+    private <Q, A> void response(MethodDescriptor<Q, A> method, A response, Runnable force) {
         ServerCallHandler<Q, A> handler = (call, headers) -> {
-            call.sendMessage(answer);
+            call.sendMessage(response);
             return new Ignored<>();
         };
         ServerCall.Listener<Q> unused =

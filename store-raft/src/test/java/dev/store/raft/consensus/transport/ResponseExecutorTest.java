@@ -11,11 +11,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests {@link AnswerExecutor}. */
+/** Tests {@link ResponseExecutor}. */
 @Timeout(60)
-class AnswerExecutorTest {
+class ResponseExecutorTest {
     private final ExecutorService others = Executors.newSingleThreadExecutor(new NamedThreads("peer-answers"));
-    private final AnswerExecutor executor = new AnswerExecutor(others);
+    private final ResponseExecutor executor = new ResponseExecutor(others);
 
     @AfterEach
     void close() {
@@ -23,7 +23,7 @@ class AnswerExecutorTest {
     }
 
     @Test
-    void aThreadOfAConnectionDealsWithWhatItReads() {
+    void anEventLoopRunsItsCallbacksInline() {
         CompletableFuture<Boolean> same = new CompletableFuture<>();
         new DefaultThreadFactory("connection", true)
                 .newThread(() -> {
@@ -35,7 +35,7 @@ class AnswerExecutorTest {
     }
 
     @Test
-    void whoMakesACallIsNotToldOfItsEndWithinIt() {
+    void aCallbackFromAnotherThreadDoesNotRunInline() {
         CompletableFuture<String> name = new CompletableFuture<>();
         executor.execute(() -> name.complete(Thread.currentThread().getName()));
         assertThat(name.join()).startsWith("peer-answers");

@@ -10,8 +10,8 @@ import org.apache.ratis.server.RaftServer;
  * rejects the part itself ({@code SnapshotInstallationHandler.installSnapshotImpl}). A part from a deposed leader, or from a
  * transfer that the follower no longer needs, would leave the follower with an old list of members.
  */
-final class StaleSnapshotParts {
-    private StaleSnapshotParts() {}
+final class StaleSnapshotChunks {
+    private StaleSnapshotChunks() {}
 
     /** The request, without its configuration if Ratis will not install the part. */
     static InstallSnapshotRequestProto withoutOldConfiguration(

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * opens when the winner of such an election sends entries. That leader was elected while this process was running, and
  * only by members without a log, so an earlier data directory cannot have acknowledged anything to it.
  */
-public final class FounderGate {
+public final class FounderGuard {
     private static final int MAX_CANDIDATES = 64;
 
     /** The latest term in which each candidate with an empty log asked for a vote. */

@@ -13,13 +13,13 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.FastThreadLocalThrea
  * ({@code GrpcLogAppender.resetClient} does not find the stream that is still being created). It would wait for that
  * stream forever.
  */
-final class AnswerExecutor implements Executor {
+final class ResponseExecutor implements Executor {
     private final ExecutorService others;
 
     /**
      * @param others runs the callbacks that must not run inline
      */
-    AnswerExecutor(ExecutorService others) {
+    ResponseExecutor(ExecutorService others) {
         this.others = others;
     }
 

@@ -12,7 +12,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * its own client and admin protocols on that port. Those could bypass the state machine's checks, remove members or
  * stop them.
  */
-final class ServersOnly implements ServerInterceptor {
+final class MemberRpcFilter implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
