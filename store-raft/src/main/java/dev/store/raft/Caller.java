@@ -2,8 +2,8 @@ package dev.store.raft;
 
 import dev.store.api.v1.OperationId;
 import dev.store.raft.access.AuthClaims;
-import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.TraceContext;

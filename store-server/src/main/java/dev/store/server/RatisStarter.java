@@ -17,7 +17,7 @@ import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.EntryGuard;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.StoredKeyspace;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.storage.NativeLibrary;

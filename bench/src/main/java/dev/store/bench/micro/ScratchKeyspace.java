@@ -5,7 +5,7 @@ import dev.store.api.v1.Put;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.StoredKeyspace;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;

@@ -18,7 +18,7 @@ import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.transport.Endpoints;
 import dev.store.raft.keyspace.Keyspace;
-import dev.store.raft.keyspace.Keyspace.KeyspaceFigures;
+import dev.store.raft.keyspace.Keyspace.KeyspaceStats;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -122,7 +122,7 @@ final class ReplicaStatus {
 
     StatusResponse response(long watches) {
         // The applied index and the state hash come from one state, because operators compare the pair between members.
-        KeyspaceFigures stats = holder.with(Keyspace::figures);
+        KeyspaceStats stats = holder.with(Keyspace::stats);
         ReplicaInfo info = info();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()
@@ -164,7 +164,7 @@ final class ReplicaStatus {
         return stats.build();
     }
 
-    private StorageFigures storage(Keyspace keyspace, KeyspaceFigures stats) {
+    private StorageFigures storage(Keyspace keyspace, KeyspaceStats stats) {
         return StorageFigures.newBuilder()
                 .setDbSizeBytes(stats.diskBytes())
                 .setLiveBytes(stats.liveBytes())

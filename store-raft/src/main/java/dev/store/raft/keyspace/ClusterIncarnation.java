@@ -33,7 +33,7 @@ public record ClusterIncarnation(String clusterId, long firstRevision, long firs
      * Returns the incarnation after an entry is applied at a revision: a new one if the entry starts one, otherwise
      * this one.
      */
-    ClusterIncarnation after(LogBatch batch, long revision, long index) {
+    public ClusterIncarnation after(LogBatch batch, long revision, long index) {
         Incarnation next = batch.getIncarnation();
         return !batch.hasIncarnation() || next.getClusterId().equals(clusterId)
                 ? this

@@ -35,7 +35,7 @@ public final class FeatureLevel {
     private FeatureLevel() {}
 
     /** The feature level of an entry. Throws if this version does not support it. */
-    static int of(LogBatch batch, long index) {
+    public static int of(LogBatch batch, long index) {
         int level = Math.max(FIRST, batch.getLevel());
         if (level > NEWEST) {
             throw new IllegalStateException("log entry " + index + ": feature level " + level + " (expected: at most "

@@ -33,7 +33,7 @@ public interface History {
      *
      * @param fromRevision the first revision, inclusive
      * @param after the key at which the previous page stopped within that revision, see
-     *     {@link HistoryPage#brokenOffAt}; null for the first page
+     *     {@link HistoryPage#resumeAfterKey}; null for the first page
      * @param throughRevision the last revision, inclusive
      * @throws dev.store.api.error.StoreException as {@link #read(long, long, KeyRange, int, boolean)} does
      */
@@ -54,13 +54,13 @@ public interface History {
      *
      * @param revisions the revisions with matching changes, ascending
      * @param throughRevision all revisions up to this one were scanned completely; the next page starts after it
-     * @param brokenOffAt set if the page also has a part of the next revision: the key of its last change in this page,
+     * @param resumeAfterKey set if the page also has a part of the next revision: the key of its last change in this page,
      *     after which the next page continues
      */
     record HistoryPage(
             List<RevisionEvents> revisions,
             long throughRevision,
-            @Nullable ByteString brokenOffAt) {
+            @Nullable ByteString resumeAfterKey) {
         public HistoryPage {
             revisions = List.copyOf(revisions);
         }

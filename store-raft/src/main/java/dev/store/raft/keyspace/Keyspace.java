@@ -90,9 +90,9 @@ public interface Keyspace extends AutoCloseable {
      * Writes a consistent copy of the state into a new directory. Call it on the apply thread, or while that thread is
      * paused. It is cheap, because immutable files are hard-linked.
      *
-     * @param folder must not exist; its parent must exist, on the same file system
+     * @param directory must not exist; its parent must exist, on the same file system
      */
-    void checkpoint(Path folder);
+    void checkpoint(Path directory);
 
     /**
      * Flushes the memtables to files, so that a following {@link #checkpoint} blocks the apply thread for less time.
@@ -100,7 +100,7 @@ public interface Keyspace extends AutoCloseable {
     void flush();
 
     /** Storage statistics, for the status and for metrics. */
-    KeyspaceFigures figures();
+    KeyspaceStats stats();
 
     @Override
     void close();
@@ -126,7 +126,7 @@ public interface Keyspace extends AutoCloseable {
      * @param stateHash the rolling hash at {@link #applied()}
      * @param appliedIndex the log index that the hash belongs to
      */
-    record KeyspaceFigures(
+    record KeyspaceStats(
             long diskBytes,
             long liveBytes,
             long estimatedKeys,

@@ -23,8 +23,8 @@ public record RevisionEvents(long revision, List<KeyEvent> events) {
      * Whether the events can be passed to watchers directly. In a very large revision, the previous records have no
      * values here. Watchers then read it from the {@linkplain History history}, which returns it in parts.
      */
-    public boolean isWhole() {
-        return !(events instanceof Packed packed) || packed.isWhole();
+    public boolean isDeliverable() {
+        return !(events instanceof Packed packed) || packed.isDeliverable();
     }
 
     /** The approximate size of all events in bytes. */
@@ -38,7 +38,7 @@ public record RevisionEvents(long revision, List<KeyEvent> events) {
 
     /** A list of events that is no longer modified, and may store them in a compact form that is decoded on access. */
     public abstract static class Packed extends AbstractList<KeyEvent> implements RandomAccess {
-        /** Whether the events can be passed to watchers directly; see {@link RevisionEvents#isWhole}. */
-        public abstract boolean isWhole();
+        /** Whether the events can be passed to watchers directly; see {@link RevisionEvents#isDeliverable}. */
+        public abstract boolean isDeliverable();
     }
 }

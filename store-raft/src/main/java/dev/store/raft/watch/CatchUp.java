@@ -137,7 +137,7 @@ final class CatchUp {
         }
         ByteString begun = watcher.begunUpTo;
         History.HistoryPage page = history.read(query(watcher.spec()), from, begun, current);
-        ByteString brokenOff = page.brokenOffAt();
+        ByteString brokenOff = page.resumeAfterKey();
         if (page.throughRevision() < from && brokenOff == null) {
             throw new IllegalStateException("history: scanned through revision " + page.throughRevision()
                     + " (expected: at least " + from + ")");

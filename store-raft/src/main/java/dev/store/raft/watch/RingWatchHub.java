@@ -135,7 +135,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         }
         long bytes = 0;
         for (RevisionEvents revision : revisions) {
-            if (!revision.isWhole()) {
+            if (!revision.isDeliverable()) {
                 // Watchers read such a large revision from the history, in parts.
                 skip(currentRevision);
                 return;

@@ -3,7 +3,7 @@ package dev.store.raft.watch;
 import dev.store.api.Limits;
 import dev.store.api.v1.WatchCreate;
 import dev.store.raft.keyspace.KeyRange;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import java.time.Duration;
 
 /** Validates a client's request to create a watch, and converts it to a {@link WatchSpec}. */

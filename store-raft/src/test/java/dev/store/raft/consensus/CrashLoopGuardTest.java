@@ -9,7 +9,7 @@ import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.EntryGuard;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.StoredKeyspace;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.Command;
@@ -49,7 +49,7 @@ class CrashLoopGuardTest {
 
         assertThat(first.revision()).isEqualTo(2);
         assertThat(first.applied().index()).isEqualTo(3);
-        assertThat(first.figures().stateHash()).isEqualTo(second.figures().stateHash());
+        assertThat(first.stats().stateHash()).isEqualTo(second.stats().stateHash());
     }
 
     @Test

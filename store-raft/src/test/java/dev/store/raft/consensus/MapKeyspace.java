@@ -249,8 +249,8 @@ final class MapKeyspace implements Keyspace {
     }
 
     @Override
-    public synchronized KeyspaceFigures figures() {
-        return new KeyspaceFigures(1, 1, records.size(), 0, hash, applied().index());
+    public synchronized KeyspaceStats stats() {
+        return new KeyspaceStats(1, 1, records.size(), 0, hash, applied().index());
     }
 
     @Override

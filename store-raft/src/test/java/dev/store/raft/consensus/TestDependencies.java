@@ -3,7 +3,7 @@ package dev.store.raft.consensus;
 import dev.store.raft.MemberClients;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.StoredKeyspace;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
 import dev.store.raft.watch.WatchFigures;

@@ -30,7 +30,7 @@ class ClusterIncarnationTest {
     }
 
     @Test
-    void restoredClusterGoesOnAboveAllThatWasGivenAndForgetsWhatWasBelow() {
+    void aRestoredClusterJumpsAboveAllOldRevisionsAndCompactsThem() {
         state.applyAll(Commands.put("k", "old"), Commands.put("other", "v"));
 
         begin("new", 5_000, Commands.put("k", "new"));
@@ -44,7 +44,7 @@ class ClusterIncarnationTest {
     }
 
     @Test
-    void clockThatIsBehindDoesNotBringRevisionsAgain() {
+    void aClockThatIsBehindDoesNotReuseRevisions() {
         state.apply(Commands.put("k", "v"));
 
         begin("new", 0);
@@ -63,7 +63,7 @@ class ClusterIncarnationTest {
     }
 
     @Test
-    void clockThatStandsStillDoesNotBringRevisionsAgainEither() {
+    void aStoppedClockDoesNotReuseRevisions() {
         begin("second", 5_000);
         begin("third", 5_000);
 

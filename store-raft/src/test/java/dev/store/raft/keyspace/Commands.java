@@ -16,97 +16,97 @@ import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.RevokeLease;
 
 /** Factory methods for commands and their parts in tests. */
-final class Commands {
+public final class Commands {
     private Commands() {}
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    static ByteString scoped(String key) {
+    public static ByteString scoped(String key) {
         return ScopedKey.of("", bytes(key));
     }
 
-    static Command put(String key, String value) {
+    public static Command put(String key, String value) {
         return command(Put.newBuilder().setKey(bytes(key)).setValue(bytes(value)));
     }
 
-    static Command put(String key, String value, long lease) {
+    public static Command put(String key, String value, long lease) {
         return command(
                 Put.newBuilder().setKey(bytes(key)).setValue(bytes(value)).setLeaseId(lease));
     }
 
-    static Command command(Put.Builder put) {
+    public static Command command(Put.Builder put) {
         return Command.newBuilder().setPut(put).build();
     }
 
-    static Command delete(KeySelector keys) {
+    public static Command delete(KeySelector keys) {
         return Command.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(keys).setReturnPrevious(true))
                 .build();
     }
 
-    static Command txn(Txn.Builder txn) {
+    public static Command txn(Txn.Builder txn) {
         return Command.newBuilder().setTxn(txn).build();
     }
 
-    static Command compact(long revision) {
+    public static Command compact(long revision) {
         return Command.newBuilder()
                 .setCompact(Compact.newBuilder().setRevision(revision))
                 .build();
     }
 
-    static Command grant(long id, long ttlMs) {
+    public static Command grant(long id, long ttlMs) {
         return Command.newBuilder()
                 .setGrantLease(GrantLease.newBuilder().setLeaseId(id).setTtlMs(ttlMs))
                 .build();
     }
 
-    static Command revoke(long id) {
+    public static Command revoke(long id) {
         return Command.newBuilder()
                 .setRevokeLease(RevokeLease.newBuilder().setLeaseId(id))
                 .build();
     }
 
-    static Command as(long client, long sequence, Command command) {
+    public static Command as(long client, long sequence, Command command) {
         return command.toBuilder()
                 .setOperation(OperationId.newBuilder().setClientId(client).setSequence(sequence))
                 .build();
     }
 
-    static KeySelector key(String key) {
+    public static KeySelector key(String key) {
         return KeySelector.newBuilder().setKey(bytes(key)).build();
     }
 
-    static KeySelector prefix(String prefix) {
+    public static KeySelector prefix(String prefix) {
         return KeySelector.newBuilder().setPrefix(bytes(prefix)).build();
     }
 
-    static KeySelector span(String start, String end) {
+    public static KeySelector span(String start, String end) {
         return KeySelector.newBuilder()
                 .setSpan(KeySpan.newBuilder().setStart(bytes(start)).setEnd(bytes(end)))
                 .build();
     }
 
-    static Range.Builder range(KeySelector keys) {
+    public static Range.Builder range(KeySelector keys) {
         return Range.newBuilder().setKeys(keys);
     }
 
-    static TxnOp putOp(String key, String value) {
+    public static TxnOp putOp(String key, String value) {
         return TxnOp.newBuilder()
                 .setPut(Put.newBuilder().setKey(bytes(key)).setValue(bytes(value)))
                 .build();
     }
 
-    static TxnOp deleteOp(KeySelector keys) {
+    public static TxnOp deleteOp(KeySelector keys) {
         return TxnOp.newBuilder().setDelete(Delete.newBuilder().setKeys(keys)).build();
     }
 
-    static TxnOp rangeOp(KeySelector keys) {
+    public static TxnOp rangeOp(KeySelector keys) {
         return TxnOp.newBuilder().setRange(range(keys)).build();
     }
 
-    static Compare.Builder compare(KeySelector keys) {
+    public static Compare.Builder compare(KeySelector keys) {
         return Compare.newBuilder().setKeys(keys);
     }
 }

@@ -20,6 +20,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.apply.EntryBudget;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -36,7 +37,7 @@ class FeatureLevelTest {
     private final TestKeyspace test = new TestKeyspace(store);
 
     @Test
-    void aLevelThatWasNamedStaysAndIsFoundAgainAfterARestart() {
+    void anAppliedLevelIsPermanentAndSurvivesARestart() {
         assertThat(test.keyspace.featureLevel()).isEqualTo(FeatureLevel.FIRST);
         apply(FeatureLevel.BOUNDED, put("a", "1"));
         apply(0, put("a", "2"));
@@ -46,7 +47,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void rulesThatThisVersionDoesNotKnowEndTheMember() {
+    void anUnsupportedLevelShutsDownTheMember() {
         assertThatThrownBy(() -> apply(FeatureLevel.NEWEST + 1, put("a", "1")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("newer version");
@@ -75,7 +76,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void answersThatAreTooLargeTogetherAreLeftForAnotherEntryAndMayBeAskedForAgain() {
+    void resultsThatAreTooLargeTogetherFailAndCanBeRetried() {
         for (int i = 0; i < 3; i++) {
             apply(
                     FeatureLevel.BOUNDED,
@@ -86,11 +87,11 @@ class FeatureLevelTest {
             reads.add(as(
                     7, i + 1, txn(Txn.newBuilder().addThen(rangeOp(prefix("k"))).addThen(putOp("n" + i, "1")))));
         }
-        List<CommandResult> answers = apply(FeatureLevel.BOUNDED, reads.toArray(Command[]::new));
+        List<CommandResult> responses = apply(FeatureLevel.BOUNDED, reads.toArray(Command[]::new));
 
-        assertThat(answers.stream().mapToLong(CommandResult::getSerializedSize).sum())
-                .isLessThan(EntryBudget.ANSWER_BYTES + (1 << 20));
-        CommandResult last = answers.get(69);
+        assertThat(responses.stream().mapToLong(CommandResult::getSerializedSize).sum())
+                .isLessThan(EntryBudget.RESULT_BYTES + (1 << 20));
+        CommandResult last = responses.get(69);
         assertThat(last.getFailure().getCode()).isEqualTo(ErrorCode.OVERLOADED.name());
         assertThat(test.get("n69")).isEmpty();
         assertThat(apply(FeatureLevel.BOUNDED, reads.get(69)).get(0).hasTxn()).isTrue();
@@ -98,10 +99,10 @@ class FeatureLevelTest {
     }
 
     @Test
-    void theTextOfAnErrorIsKeptForARepeatedOperationButIsNoPartOfWhatMembersCompare() {
+    void anErrorTextIsStoredForRetriesButNotHashed() {
         Command failing = as(7, 1, revoke(5));
         CommandResult first = apply(FeatureLevel.BOUNDED, failing).get(0);
-        long hash = test.keyspace.figures().stateHash();
+        long hash = test.keyspace.stats().stateHash();
 
         assertThat(first.getFailure().getMessage()).contains("lease_id: 5");
         assertThat(apply(FeatureLevel.BOUNDED, failing)).containsExactly(first);
@@ -110,14 +111,14 @@ class FeatureLevelTest {
         // The same failure for another lease differs only in the error text.
         TestKeyspace other = new TestKeyspace(new MemoryStore());
         other.keyspace.apply(new LogPosition(1, 0), batch(FeatureLevel.BOUNDED, as(7, 1, revoke(6))));
-        assertThat(other.keyspace.figures().stateHash()).isEqualTo(hash);
+        assertThat(other.keyspace.stats().stateHash()).isEqualTo(hash);
         TestKeyspace old = new TestKeyspace(new MemoryStore());
         old.keyspace.apply(new LogPosition(1, 0), batch(0, as(7, 1, revoke(6))));
-        assertThat(old.keyspace.figures().stateHash()).isNotEqualTo(hash);
+        assertThat(old.keyspace.stats().stateHash()).isNotEqualTo(hash);
     }
 
     @Test
-    void nothingIsRefusedByTheOldRules() {
+    void theFirstLevelHasNoEntryLimits() {
         apply(0, grant(3, 5_000), put("a", "1", 3));
         Txn.Builder deletions = Txn.newBuilder().addThen(deleteOp(prefix("a"))).addThen(putOp("b", "1"));
         assertThat(apply(0, txn(deletions)).get(0).hasTxn()).isTrue();

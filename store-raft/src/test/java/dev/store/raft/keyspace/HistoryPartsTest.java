@@ -24,7 +24,7 @@ class HistoryPartsTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 
     @Test
-    void aRevisionWithManyChangesComesInPartsThatNobodyHasToHoldTogether() {
+    void aRevisionWithManyChangesIsReadInParts() {
         deleteManyKeys();
         test.apply(put("later", "value"));
 
@@ -77,9 +77,9 @@ class HistoryPartsTest {
         deleteManyKeys();
 
         RevisionEvents deletion = test.events.get(test.events.size() - 1);
-        assertThat(deletion.isWhole()).isFalse();
+        assertThat(deletion.isDeliverable()).isFalse();
         assertThat(deletion.events()).hasSize(KEYS).allMatch(KeyEvent::isDelete);
-        assertThat(test.events.get(0).isWhole()).isTrue();
+        assertThat(test.events.get(0).isDeliverable()).isTrue();
     }
 
     private void deleteManyKeys() {
@@ -105,7 +105,7 @@ class HistoryPartsTest {
         while (next <= test.keyspace.revision()) {
             History.HistoryPage page = test.keyspace.history().read(query, next, after, Long.MAX_VALUE);
             page.revisions().forEach(revision -> parts.add(revision.events()));
-            after = page.brokenOffAt();
+            after = page.resumeAfterKey();
             next = page.throughRevision() + 1;
         }
         return parts;

@@ -59,7 +59,7 @@ class OwnershipTest {
     }
 
     @Test
-    void anotherTeamNeitherEndsNorRewritesASession() {
+    void anotherTeamNeitherDestroysNorRewritesASession() {
         allowed("alice", grant(5, 60_000));
         allowed("alice", put(SESSION, "{}", 5));
 

@@ -122,7 +122,7 @@ class RangeTest {
     }
 
     @Test
-    void anEmptyAnswerIsComplete() {
+    void anEmptyResultIsComplete() {
         RangeResult nothing = test.range(range(prefix("nothing")));
 
         assertThat(nothing.getCount()).isZero();

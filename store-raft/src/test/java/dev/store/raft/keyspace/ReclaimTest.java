@@ -24,7 +24,7 @@ class ReclaimTest {
     private static final long ALL = (long) VALUES * VALUE_BYTES;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Random random = new Random(7);
     private RocksStore store;
@@ -32,7 +32,7 @@ class ReclaimTest {
 
     @BeforeEach
     void open() {
-        store = RocksStore.open(folder, StorageOptions.DEFAULT, problem -> {
+        store = RocksStore.open(directory, StorageOptions.DEFAULT, problem -> {
             throw new AssertionError(problem);
         });
         test = new TestKeyspace(store);

@@ -87,7 +87,7 @@ class RecordsTest {
     }
 
     @Test
-    void leaseEndedAndGrantedInVainByOneEntryIsGone() {
+    void aLeaseRevokedAndUnsuccessfullyRegrantedByOneEntryIsGone() {
         test.apply(grant(7, 60_000));
         test.apply(put("a", "1"));
 
@@ -124,7 +124,7 @@ class RecordsTest {
     }
 
     @Test
-    void operationThatChangedNothingIsRememberedWhereNothingElseIsSaid() {
+    void anOperationThatChangedNothingIsStoredByDefault() {
         test.apply(put("a", "1"));
         Command inVain = as(5, 1, txn(onlyIfMissing("a")));
         CommandResult first = test.apply(inVain);
@@ -135,7 +135,7 @@ class RecordsTest {
     }
 
     @Test
-    void leaseEndsTogetherWithATransactionThatTakesEffect() {
+    void aLeaseIsRevokedWithATransactionThatTakesEffect() {
         test.apply(grant(7, 60_000));
         test.apply(put("other", "1", 7));
 
@@ -148,7 +148,7 @@ class RecordsTest {
     }
 
     @Test
-    void leaseDoesNotEndIfTheComparesDoNotHoldOrTheTransactionFails() {
+    void aLeaseIsNotRevokedIfTheComparesOrTheTransactionFail() {
         test.apply(grant(7, 60_000));
         test.apply(put("b", "1"));
         Txn.Builder failing = Txn.newBuilder().addThen(putOnLease("c", 8));
@@ -161,7 +161,7 @@ class RecordsTest {
     }
 
     @Test
-    void leaseOfNobodyOrOfAnotherNamespaceIsPassedOver() {
+    void aMissingLeaseOrOneOfAnotherNamespaceIsIgnored() {
         test.apply(grant(7, 60_000));
         Command elsewhere = revoking(7, txn(onlyIfMissing("b"))).toBuilder()
                 .setNamespace("other")

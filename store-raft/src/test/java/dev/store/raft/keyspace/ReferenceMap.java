@@ -8,39 +8,39 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The simplest possible model of the keyspace: one complete map for each revision. */
-final class ReferenceMap {
-    record Entry(String value, long create, long mod, long version, long lease) {}
+public final class ReferenceMap {
+    public record Entry(String value, long create, long mod, long version, long lease) {}
 
     private final List<TreeMap<String, Entry>> revisions = new ArrayList<>(List.of(new TreeMap<>()));
     private final Map<Long, Boolean> leases = new HashMap<>();
     private long compacted;
 
-    long revision() {
+    public long revision() {
         return revisions.size() - 1L;
     }
 
-    long compacted() {
+    public long compacted() {
         return compacted;
     }
 
-    SortedMap<String, Entry> at(long revision) {
+    public SortedMap<String, Entry> at(long revision) {
         return revisions.get((int) revision);
     }
 
-    SortedMap<String, Entry> now() {
+    public SortedMap<String, Entry> now() {
         return at(revision());
     }
 
-    boolean hasLease(long lease) {
+    public boolean hasLease(long lease) {
         return leases.containsKey(lease);
     }
 
     /** An uncommitted transaction. */
-    final class Change {
+    public final class Change {
         private final TreeMap<String, Entry> next = new TreeMap<>(now());
         private boolean changed;
 
-        Change put(String key, String value, long lease) {
+        public Change put(String key, String value, long lease) {
             Entry before = next.get(key);
             long revision = revision() + 1;
             next.put(
@@ -55,28 +55,28 @@ final class ReferenceMap {
             return this;
         }
 
-        Change delete(String from, String to) {
+        public Change delete(String from, String to) {
             changed |= !next.subMap(from, to).isEmpty();
             next.subMap(from, to).clear();
             return this;
         }
 
-        void commit() {
+        public void commit() {
             if (changed) {
                 revisions.add(next);
             }
         }
     }
 
-    Change change() {
+    public Change change() {
         return new Change();
     }
 
-    void grant(long lease) {
+    public void grant(long lease) {
         leases.put(lease, true);
     }
 
-    void revoke(long lease) {
+    public void revoke(long lease) {
         leases.remove(lease);
         Change change = change();
         now().forEach((key, entry) -> {
@@ -88,7 +88,7 @@ final class ReferenceMap {
         change.commit();
     }
 
-    void compact(long revision) {
+    public void compact(long revision) {
         compacted = revision;
     }
 }

@@ -26,6 +26,7 @@ import dev.store.api.v1.SortOrder;
 import dev.store.api.v1.SortTarget;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.request.TxnRequests;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.Area;
@@ -81,7 +82,7 @@ final class ReleasedLog {
         test.applyAll(commands.toArray(Command[]::new));
         out.writeInt(batch.getSerializedSize());
         out.write(batch.toByteArray());
-        out.writeLong(test.keyspace.figures().stateHash());
+        out.writeLong(test.keyspace.stats().stateHash());
     }
 
     private void write(Command... commands) throws IOException {

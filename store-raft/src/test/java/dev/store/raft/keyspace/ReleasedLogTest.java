@@ -30,7 +30,7 @@ class ReleasedLogTest {
             for (int size = readSize(in); size >= 0; size = readSize(in)) {
                 LogBatch batch = LogBatch.parseFrom(in.readNBytes(size));
                 test.keyspace.apply(new LogPosition(1, entries++), batch);
-                assertThat(test.keyspace.figures().stateHash())
+                assertThat(test.keyspace.stats().stateHash())
                         .as("after " + batch)
                         .isEqualTo(in.readLong());
             }

@@ -23,6 +23,8 @@ import dev.store.api.v1.PutResult;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.request.Requests;
+import dev.store.raft.keyspace.request.TxnRequests;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.CommandResult;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -33,7 +35,7 @@ class SequentialPutTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 
     @Test
-    void keyEndsWithTheRevisionAndTheAnswerSaysIt() {
+    void theKeyEndsWithTheRevisionAndIsInTheResult() {
         test.apply(put("other", "1"));
 
         CommandResult result = test.apply(command(sequential("q/")));

@@ -2,6 +2,7 @@ package dev.store.raft.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.keyspace.apply.SmallHeap;
 import dev.store.raft.v1.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class SmallHeapTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A new kind of command fails this test until its limits are covered. */
     @Test
@@ -35,7 +36,7 @@ class SmallHeapTest {
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 SmallHeap.class.getName(),
-                folder.toString()));
+                directory.toString()));
         line.addAll(kinds);
 
         Process program = new ProcessBuilder(line).redirectErrorStream(true).start();

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeResult;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.storage.OrderedStore;
 import dev.store.raft.v1.Command;
@@ -16,14 +18,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** A keyspace with a simulated log: each call of {@link #apply} is the next entry. */
-final class TestKeyspace {
-    final StoredKeyspace keyspace;
-    final List<RevisionEvents> events = new ArrayList<>();
-    long wallTimeMs = 1_000_000;
-    long leaseTimeMs = 1_000;
-    int level;
+public final class TestKeyspace {
+    public final StoredKeyspace keyspace;
+    public final List<RevisionEvents> events = new ArrayList<>();
+    public long wallTimeMs = 1_000_000;
+    public long leaseTimeMs = 1_000;
+    public int level;
 
-    TestKeyspace(OrderedStore store) {
+    public TestKeyspace(OrderedStore store) {
         AppliedListener listener = new AppliedListener() {
             @Override
             public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
@@ -40,12 +42,12 @@ final class TestKeyspace {
     }
 
     /** Applies the commands as one entry. */
-    List<CommandResult> applyAll(Command... commands) {
+    public List<CommandResult> applyAll(Command... commands) {
         LogPosition next = new LogPosition(1, keyspace.applied().index() + 1);
         return keyspace.apply(next, batch(commands));
     }
 
-    LogBatch batch(Command... commands) {
+    public LogBatch batch(Command... commands) {
         return LogBatch.newBuilder()
                 .setWallTimeMs(wallTimeMs)
                 .setLeaseTimeMs(leaseTimeMs)
@@ -55,15 +57,15 @@ final class TestKeyspace {
     }
 
     /** Applies one command as a separate entry. */
-    CommandResult apply(Command command) {
+    public CommandResult apply(Command command) {
         return applyAll(command).get(0);
     }
 
-    Optional<KeyRecord> get(String key) {
+    public Optional<KeyRecord> get(String key) {
         return get(key, 0);
     }
 
-    Optional<KeyRecord> get(String key, long revision) {
+    public Optional<KeyRecord> get(String key, long revision) {
         try (KeyspaceView view = keyspace.view()) {
             Optional<KeyRecord> found = view.get(Commands.scoped(key), revision);
             if (revision == 0) {
@@ -75,18 +77,18 @@ final class TestKeyspace {
         }
     }
 
-    Optional<String> value(String key) {
+    public Optional<String> value(String key) {
         return get(key).map(found -> found.value().toStringUtf8());
     }
 
-    RangeResult range(Range.Builder range) {
+    public RangeResult range(Range.Builder range) {
         try (KeyspaceView view = keyspace.view()) {
             Requests.range(range.build());
             return view.range("", range.build());
         }
     }
 
-    List<String> keys(Range.Builder range) {
+    public List<String> keys(Range.Builder range) {
         return range(range).getEntriesList().stream()
                 .map(KeyValue::getKey)
                 .map(ByteString::toStringUtf8)

@@ -7,7 +7,7 @@ import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.StoredKeyspace;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.storage.MemoryStore;
@@ -285,7 +285,7 @@ final class SimMember implements WatchSource, AppliedListener {
         if (keyspace.applied().index() != index) {
             throw SimTruth.disagree("member " + id + " is at " + keyspace.applied() + " after entry " + index);
         }
-        cluster.truth.applied(id, index, keyspace.figures().stateHash());
+        cluster.truth.applied(id, index, keyspace.stats().stateHash());
         noteExpiries(batch, results);
         if (entry.proposal().isOf(id, incarnation) && (cluster.calm || !time.chance(0.1))) {
             List<Pending> pending = entry.proposal().takePending();

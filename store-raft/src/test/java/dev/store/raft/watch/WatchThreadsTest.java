@@ -10,7 +10,7 @@ import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.StoredKeyspace;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.Command;

@@ -6,8 +6,8 @@ import dev.store.api.v1.AccessKind;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.RequestRights;
-import dev.store.raft.keyspace.TxnRequests;
+import dev.store.raft.keyspace.authz.RequestAuthorizer;
+import dev.store.raft.keyspace.request.TxnRequests;
 import dev.store.server.compat.etcd.v3.AlarmRequest;
 import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
 import dev.store.server.compat.etcd.v3.PutRequest;
@@ -28,14 +28,14 @@ final class EtcdRules {
             Rule.read(KEYS, request -> NameRange.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
 
     static final Rule<PutRequest> PUT = Rule.changes(
-            (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.put(request)));
+            (rights, caller, request) -> RequestAuthorizer.require(rights, caller.namespace(), TxnForm.put(request)));
 
     static final Rule<DeleteRangeRequest> DELETE = Rule.changes(
-            (rights, caller, request) -> RequestRights.demand(rights, caller.namespace(), TxnForm.delete(request)));
+            (rights, caller, request) -> RequestAuthorizer.require(rights, caller.namespace(), TxnForm.delete(request)));
 
     static final Rule<TxnRequest> TXN = new Rule<>(
             (rights, caller, request) -> {
-                RequestRights.demand(rights, caller.namespace(), TxnForm.txn(request));
+                RequestAuthorizer.require(rights, caller.namespace(), TxnForm.txn(request));
                 // An empty transaction names no key, but returns the revision.
                 rights.requireAny();
             },

@@ -5,8 +5,8 @@ import dev.store.api.Limits;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
 import dev.store.raft.keyspace.KeyRange;
-import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.keyspace.request.Requests;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package dev.store.server.compat.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.Requests;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.compat.etcd.Line.Place;
 import dev.store.server.compat.etcd.Line.Sight;
 import io.grpc.stub.ServerCallStreamObserver;

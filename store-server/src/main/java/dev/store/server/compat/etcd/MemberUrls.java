@@ -1,6 +1,6 @@
 package dev.store.server.compat.etcd;
 
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.server.core.grpc.Encryption;
 import dev.store.server.settings.Endpoint;

@@ -7,7 +7,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.keyspace.FeatureLevel;
-import dev.store.raft.keyspace.TxnRules;
+import dev.store.raft.keyspace.request.TxnRules;
 import dev.store.raft.v1.Command;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -13,8 +13,8 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.raft.keyspace.LeaseAccess;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.keyspace.authz.LeaseAccess;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.TimeToLiveReply;
@@ -76,7 +76,7 @@ public final class LeaseGuard {
 
     /** Renews the leases that the caller may renew. Fails only if all are denied, so that a denial costs a client no other lease. */
     public CompletableFuture<Renewals> keepAliveAllowed(Caller caller, String method, List<Long> leaseIds) {
-        Check check = (access, lease) -> access.demandRenewal(lease, replica.leaseKeys(lease.id()));
+        Check check = (access, lease) -> access.requireRenewal(lease, replica.leaseKeys(lease.id()));
         return denials(caller, method, leaseIds, check).thenCompose(denied -> {
             List<Long> allowed = leaseIds;
             if (!denied.isEmpty()) {

@@ -5,7 +5,7 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.storage.MemoryOnly;
 import dev.store.raft.storage.NotInMemoryException;
 import io.grpc.Context;

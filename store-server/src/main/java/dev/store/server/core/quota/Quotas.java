@@ -163,7 +163,7 @@ public final class Quotas implements AppliedListener {
                     tenant.changed(event);
                 }
             }
-            if (tenant != null && !revision.isWhole()) {
+            if (tenant != null && !revision.isDeliverable()) {
                 // An incomplete revision lacks the sizes of the values that it replaced, so count again.
                 count(tenant);
             }

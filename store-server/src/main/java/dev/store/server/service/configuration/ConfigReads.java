@@ -18,7 +18,7 @@ import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.grpc.BulkReads;

@@ -9,7 +9,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSubscription;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.canary.CanaryAddresses;
 import java.util.HashSet;
 import java.util.List;

@@ -17,7 +17,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;

@@ -34,7 +34,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;

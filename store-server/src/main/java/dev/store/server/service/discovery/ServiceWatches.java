@@ -8,7 +8,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.Records;

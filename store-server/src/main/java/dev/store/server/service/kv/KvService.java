@@ -24,9 +24,9 @@ import dev.store.raft.Replica;
 import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.KeyRecord;
-import dev.store.raft.keyspace.RequestRights;
-import dev.store.raft.keyspace.Requests;
-import dev.store.raft.keyspace.TxnRequests;
+import dev.store.raft.keyspace.authz.RequestAuthorizer;
+import dev.store.raft.keyspace.request.Requests;
+import dev.store.raft.keyspace.request.TxnRequests;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Compact;
@@ -49,7 +49,7 @@ public final class KvService implements BindableService {
 
     private static final Rule<TxnRequest> TXN = new Rule<>(
             (rights, caller, request) -> {
-                RequestRights.demand(rights, caller.namespace(), request.getTxn());
+                RequestAuthorizer.require(rights, caller.namespace(), request.getTxn());
                 // An empty transaction names no key, but returns the revision.
                 rights.requireAny();
             },
@@ -80,12 +80,12 @@ public final class KvService implements BindableService {
                 .answer(
                         KVGrpc.getPutMethod(),
                         Rule.changes((rights, caller, request) ->
-                                RequestRights.demand(rights, caller.namespace(), request.getPut())),
+                                RequestAuthorizer.require(rights, caller.namespace(), request.getPut())),
                         this::put)
                 .answer(
                         KVGrpc.getDeleteMethod(),
                         Rule.changes((rights, caller, request) ->
-                                RequestRights.demand(rights, caller.namespace(), request.getDelete())),
+                                RequestAuthorizer.require(rights, caller.namespace(), request.getDelete())),
                         this::delete)
                 .answer(KVGrpc.getTxnMethod(), TXN, this::txn)
                 .answer(

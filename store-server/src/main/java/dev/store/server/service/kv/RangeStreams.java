@@ -10,7 +10,7 @@ import dev.store.api.v1.SortTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.Reads;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -6,9 +6,9 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.LockRequest;
 import dev.store.api.v1.OperationId;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.LockGuards;
 import dev.store.raft.keyspace.LockQueue;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.LockGuards;
+import dev.store.raft.keyspace.request.Requests;
 import java.security.SecureRandom;
 
 /** Validates lock requests. Every error names the field, its value and what was expected. */

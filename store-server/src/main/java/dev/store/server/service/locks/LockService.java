@@ -15,7 +15,7 @@ import dev.store.api.v1.ObserveLockRequest;
 import dev.store.api.v1.ObserveLockResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;

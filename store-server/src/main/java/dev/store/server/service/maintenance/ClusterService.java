@@ -15,7 +15,7 @@ import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.api.v1.TransferLeadershipResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.server.core.grpc.CallTime;

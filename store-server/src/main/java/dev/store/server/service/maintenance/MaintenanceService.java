@@ -14,7 +14,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.KeyspaceView.ContentHash;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.NodeFigures;
 import dev.store.server.core.grpc.Reads;

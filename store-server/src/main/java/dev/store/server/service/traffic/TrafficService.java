@@ -15,7 +15,7 @@ import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.Requests;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.canary.Instance;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.Rule;

@@ -1,0 +1,81 @@
+package dev.store.raft.keyspace.apply;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.keyspace.FeatureLevel;
+
+/**
+ * Limits the total size of the changes and results of one log entry. They are held in memory until they are written, on
+ * every member, and again whenever the entry is replayed. A single oversized command would therefore put all members
+ * into a crash loop.
+ *
+ * <p>The limits affect the result of apply, so changing one requires a new {@link FeatureLevel}.
+ */
+public final class EntryBudget {
+    /** The maximum number of changed keys. */
+    static final int CHANGES = Limits.WRITE_KEYS;
+
+    /**
+     * The maximum size of the changes. A deletion counts its key plus {@link #CHANGE_BYTES}. A put also counts its
+     * value three times.
+     */
+    public static final long BYTES = Limits.WRITE_BYTES;
+
+    /** The memory overhead of a change, besides its key and value. */
+    static final int CHANGE_BYTES = 64;
+
+    /** The maximum size of the results. */
+    public static final long RESULT_BYTES = 64L << 20;
+
+    /** The maximum number of leases in the cluster. Every member holds all of them in memory. */
+    static final int LEASES = Limits.LEASES;
+
+    private final boolean bounded;
+    private long changes;
+    private long bytes;
+    private long resultBytes;
+
+    public EntryBudget(int featureLevel) {
+        this.bounded = featureLevel >= FeatureLevel.BOUNDED;
+    }
+
+    /** Whether the limits apply. The first release had none. */
+    public boolean isBounded() {
+        return bounded;
+    }
+
+    /** Fails if a command with this many changes does not fit into the entry. */
+    void require(int moreChanges, long moreBytes) {
+        if (!bounded || (changes + moreChanges <= CHANGES && bytes + moreBytes <= BYTES)) {
+            return;
+        }
+        if (moreChanges > CHANGES || moreBytes > BYTES) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "changes: more than " + (moreChanges > CHANGES ? CHANGES + " keys" : BYTES + " bytes")
+                            + " (expected: at most that at once; nothing was changed; go on in parts)");
+        }
+        throw overloaded();
+    }
+
+    /** Charges a command's changes to the budget. */
+    void spend(int moreChanges, long moreBytes) {
+        changes += moreChanges;
+        bytes += moreBytes;
+    }
+
+    /** Charges a command's result to the budget. Fails if the results of the entry become too large. */
+    void spendResult(int moreBytes) {
+        if (bounded && resultBytes + moreBytes > RESULT_BYTES) {
+            throw overloaded();
+        }
+        resultBytes += moreBytes;
+    }
+
+    private static StoreException overloaded() {
+        return new StoreException(
+                ErrorCode.OVERLOADED,
+                "too many large commands at once; nothing was changed by this one (expected: sent again)");
+    }
+}

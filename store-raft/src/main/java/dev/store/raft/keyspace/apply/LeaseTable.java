@@ -1,0 +1,137 @@
+package dev.store.raft.keyspace.apply;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.access.Owner;
+import dev.store.raft.keyspace.rows.RowReader;
+import dev.store.raft.keyspace.rows.RowWriter;
+import dev.store.raft.keyspace.rows.Rows;
+import dev.store.raft.lease.LeaseState;
+import dev.store.raft.storage.OrderedReader;
+import dev.store.raft.storage.RowCursor;
+import dev.store.raft.storage.WriteImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/** All leases, in memory and as stored rows. Only the apply thread changes them; any thread may read them. */
+final class LeaseTable {
+    private final ConcurrentSkipListMap<Long, LeaseState> leases = new ConcurrentSkipListMap<>();
+    /** Tracked separately, because the map's own size() is a scan. */
+    private int size;
+
+    private final OwnerRows owners = new OwnerRows();
+
+    /** Reads the leases and counts their keys. */
+    static LeaseTable load(OrderedReader reader) {
+        LeaseTable table = new LeaseTable();
+        try (RowCursor rows = reader.cursor(Rows.table('l'), Rows.table('m'))) {
+            for (boolean valid = rows.first(); valid; valid = rows.next()) {
+                LeaseState lease = table.decode(Rows.idOfLease(rows.key()), rows.value());
+                table.leases.put(lease.id(), lease);
+                table.size++;
+            }
+        }
+        try (RowCursor rows = reader.cursor(Rows.table('a'), Rows.table('b'))) {
+            for (boolean valid = rows.first(); valid; valid = rows.next()) {
+                table.count(Rows.number(rows.key()), 1);
+            }
+        }
+        return table;
+    }
+
+    @Nullable
+    LeaseState get(long leaseId) {
+        return leases.get(leaseId);
+    }
+
+    /** Returns a lease of a namespace, or throws {@code LEASE_NOT_FOUND}. */
+    LeaseState require(long leaseId, String namespace) {
+        LeaseState lease = leases.get(leaseId);
+        if (lease == null || !lease.namespace().equals(namespace)) {
+            throw notFound(leaseId);
+        }
+        return lease;
+    }
+
+    /** An owner that is equal to the given one, and shared with its other leases. */
+    @Nullable
+    Owner intern(@Nullable Owner owner) {
+        return owner == null ? null : owners.intern(owner);
+    }
+
+    List<LeaseState> all() {
+        return List.copyOf(leases.values());
+    }
+
+    int size() {
+        return size;
+    }
+
+    void put(LeaseState lease, WriteImage image) {
+        size += leases.put(lease.id(), lease) == null ? 1 : 0;
+        image.put(Rows.lease(lease.id()), encode(lease));
+    }
+
+    void remove(long leaseId, WriteImage image) {
+        size -= leases.remove(leaseId) == null ? 0 : 1;
+        image.delete(Rows.lease(leaseId));
+    }
+
+    /** Adjusts the number of keys on a lease. Does nothing for a lease that was removed together with its keys. */
+    void count(long leaseId, int change) {
+        leases.computeIfPresent(
+                leaseId,
+                (id, lease) -> new LeaseState(
+                        id,
+                        lease.namespace(),
+                        lease.ttlMs(),
+                        lease.grantedAtMs(),
+                        lease.deadlineMs(),
+                        lease.epoch(),
+                        lease.keptAlive(),
+                        lease.attachedKeys() + change,
+                        lease.owner()));
+    }
+
+    /** The scoped keys attached to a lease, as the reader sees them. */
+    static List<ByteString> keys(OrderedReader reader, long leaseId) {
+        List<ByteString> keys = new ArrayList<>();
+        try (RowCursor rows = reader.cursor(Rows.attachmentsStart(leaseId), Rows.attachmentsStart(leaseId + 1))) {
+            for (boolean valid = rows.first(); valid; valid = rows.next()) {
+                keys.add(Rows.keyOfAttachment(rows.key()));
+            }
+        }
+        return keys;
+    }
+
+    static StoreException notFound(long leaseId) {
+        return new StoreException(
+                ErrorCode.LEASE_NOT_FOUND,
+                "lease_id: " + leaseId + " (expected: a lease of the namespace that has not ended)");
+    }
+
+    private static byte[] encode(LeaseState lease) {
+        RowWriter row = new RowWriter(64)
+                .tag(lease.keptAlive() ? 1 : 0)
+                .number(lease.ttlMs())
+                .number(lease.grantedAtMs())
+                .number(lease.deadlineMs())
+                .number(lease.epoch())
+                .text(lease.namespace());
+        return OwnerRows.append(row, lease.owner()).done();
+    }
+
+    private LeaseState decode(long id, byte[] row) {
+        RowReader reader = new RowReader(row);
+        boolean keptAlive = reader.tag() == 1;
+        long ttlMs = reader.number();
+        long grantedAtMs = reader.number();
+        long deadlineMs = reader.number();
+        long epoch = reader.number();
+        String namespace = reader.text();
+        return new LeaseState(id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, owners.read(reader));
+    }
+}

@@ -1,0 +1,359 @@
+package dev.store.raft.keyspace.apply;
+
+import com.google.protobuf.ByteString;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.keyspace.AppliedListener;
+import dev.store.raft.keyspace.ClusterIncarnation;
+import dev.store.raft.keyspace.EntryGuard;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.Keyspace;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.LogPosition;
+import dev.store.raft.keyspace.mvcc.CurrentRecords;
+import dev.store.raft.keyspace.mvcc.KeyCountTracker;
+import dev.store.raft.keyspace.mvcc.NewestRecords;
+import dev.store.raft.keyspace.mvcc.PhysicalCompactor;
+import dev.store.raft.keyspace.rows.IncarnationRow;
+import dev.store.raft.keyspace.rows.MetaState;
+import dev.store.raft.keyspace.rows.Rows;
+import dev.store.raft.lease.LeaseObserver;
+import dev.store.raft.lease.LeaseState;
+import dev.store.raft.storage.OrderedStore;
+import dev.store.raft.storage.WriteImage;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.LogBatch;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The {@link Keyspace} implementation on an {@link OrderedStore}. It applies each log entry as one atomic write, and
+ * then notifies the listeners.
+ */
+public final class StoredKeyspace implements Keyspace {
+    /** The default size of the cache of recently used records. */
+    private static final long DEFAULT_CACHE_BYTES = 32L << 20;
+
+    private final OrderedStore store;
+    private final NewestRecords newest;
+    private final AppliedListener listener;
+    private final LeaseObserver leaseObserver;
+    private final EntryGuard guard;
+    private final LeaseTable leases;
+    private final SessionTable sessions;
+    private final AccessState access;
+    private final StoredHistory history;
+    private final PhysicalCompactor compactor;
+    private final RecentHashes hashes;
+    private final KeyCountTracker counted;
+    private final WriteImage image = new WriteImage();
+    /** The state that is visible to readers. The apply thread updates it after the storage write. */
+    private volatile MetaState published;
+    /** Updated before {@link #published}. */
+    private volatile ClusterIncarnation incarnation;
+    /** The highest {@link FeatureLevel} of any applied entry. */
+    private volatile int featureLevel;
+    /**
+     * A sequence lock: odd while an entry is being written to the storage and is not yet published. Only the apply
+     * thread changes it.
+     */
+    private volatile long writes;
+
+    private StoredKeyspace(OrderedStore store, Observers observers, long cacheBytes) {
+        this.store = store;
+        this.newest = new NewestRecords(store.latest(), cacheBytes);
+        this.listener = observers.applied;
+        this.leaseObserver = observers.leases;
+        this.guard = observers.entries;
+        byte[] meta = store.latest().get(Rows.META_STATE);
+        this.published = meta == null ? MetaState.EMPTY : MetaState.decode(meta);
+        this.incarnation = IncarnationRow.read(store.latest());
+        byte[] format = store.latest().get(Rows.META_FORMAT);
+        this.featureLevel = format == null ? FeatureLevel.FIRST : format[0];
+        this.leases = LeaseTable.load(store.latest());
+        this.sessions = SessionTable.load(store.latest());
+        this.access = AccessState.load(new CurrentRecords(store.latest()));
+        this.history = new StoredHistory(store, () -> published);
+        this.compactor = new PhysicalCompactor(store, observers.background, observers.onFailure);
+        this.hashes = new RecentHashes();
+        hashes.add(published.applied().index(), published.hash());
+        this.counted = new KeyCountTracker(store, observers.background);
+        compactor.compactTo(published.compactRevision());
+    }
+
+    /**
+     * The listeners of a keyspace, and its background executor.
+     *
+     * @param applied receives every change
+     * @param leases receives every change of a lease
+     * @param background runs the physical compaction
+     * @param onFailure is called if the physical compaction fails; the process must then exit
+     * @param entries is called around the application of each entry
+     */
+    public record Observers(
+            AppliedListener applied,
+            LeaseObserver leases,
+            Executor background,
+            Consumer<Throwable> onFailure,
+            EntryGuard entries) {
+        public Observers(
+                AppliedListener applied, LeaseObserver leases, Executor background, Consumer<Throwable> onFailure) {
+            this(applied, leases, background, onFailure, EntryGuard.NONE);
+        }
+    }
+
+    /**
+     * Opens the keyspace in a store. Closing the keyspace closes the store.
+     *
+     * @throws IllegalStateException if the rows were written by a newer version
+     */
+    public static StoredKeyspace open(OrderedStore store, Observers observers) {
+        return open(store, observers, DEFAULT_CACHE_BYTES);
+    }
+
+    /**
+     * Opens the keyspace in a store. Closing the keyspace closes the store.
+     *
+     * @param cacheBytes the size of the cache of recently used records
+     * @throws IllegalStateException if the rows were written by a newer version
+     */
+    public static StoredKeyspace open(OrderedStore store, Observers observers, long cacheBytes) {
+        byte[] format = store.latest().get(Rows.META_FORMAT);
+        if (format == null) {
+            WriteImage first = new WriteImage();
+            first.put(Rows.META_FORMAT, new byte[] {FeatureLevel.FIRST});
+            store.write(first);
+        } else if (format[0] > FeatureLevel.NEWEST) {
+            throw new IllegalStateException("data format: " + format[0] + " (expected: at most " + FeatureLevel.NEWEST
+                    + "; the data was written by a newer version of Store)");
+        }
+        return new StoredKeyspace(store, observers, cacheBytes);
+    }
+
+    @Override
+    public List<CommandResult> apply(LogPosition position, LogBatch batch) {
+        if (position.index() <= published.applied().index()) {
+            return List.of();
+        }
+        List<Command> commands = guard.begin(position, batch) ? batch.getCommandsList() : List.of();
+        image.clear();
+        int level = FeatureLevel.of(batch, position.index());
+        if (level > featureLevel) {
+            image.put(Rows.META_FORMAT, new byte[] {(byte) level});
+        }
+        ClusterIncarnation begun = incarnation.after(batch, published.revision(), position.index());
+        boolean begins = !begun.equals(incarnation);
+        if (begins) {
+            image.put(Rows.META_INCARNATION, IncarnationRow.encode(begun));
+        }
+        MetaState before = begins ? published.jumpedTo(begun.firstRevision()) : published;
+        boolean stampedInTerm = BatchApplier.isOfTerm(batch.getLeaseTerm(), position);
+        MetaState stamped = new MetaState(
+                position,
+                before.revision(),
+                before.compactRevision(),
+                Math.max(before.wallTimeMs(), batch.getWallTimeMs()),
+                stampedInTerm ? Math.max(before.leaseTimeMs(), batch.getLeaseTimeMs()) : before.leaseTimeMs(),
+                before.hash());
+        BatchApplier.Stamp stamp = new BatchApplier.Stamp(stampedInTerm, level);
+        BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
+        BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, image);
+        List<CommandResult> results = applier.apply(commands);
+        // The hash covers exactly the rows that are written, so any difference between two replicas shows in it.
+        long hash = Hashes.mix(Hashes.mix(before.hash(), position.index()), image.checksum());
+        sessions.writeErrorMessages(image);
+        MetaState after = new MetaState(
+                position,
+                applier.revision(),
+                applier.compactRevision(),
+                stamped.wallTimeMs(),
+                stamped.leaseTimeMs(),
+                hash);
+        image.put(Rows.META_STATE, after.encode());
+        beginWrite();
+        store.write(image);
+        newest.written(applier.revisions());
+        counted.applied(position.index(), applier.revisions());
+        featureLevel = Math.max(featureLevel, level);
+        // Set first, so that a reader that sees a revision also sees the incarnation that issued it.
+        incarnation = begun;
+        published = after;
+        endWrite();
+        if (begins) {
+            listener.onSnapshotInstalled(begun.firstRevision(), begun.firstRevision());
+        }
+        notifyListeners(after, applier);
+        guard.end();
+        return results;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply thread writes it
+    private void beginWrite() {
+        writes++;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply thread writes it
+    private void endWrite() {
+        writes++;
+    }
+
+    private void notifyListeners(MetaState after, BatchApplier applier) {
+        hashes.add(after.applied().index(), after.hash());
+        listener.onApplied(applier.revisions(), after.revision(), after.compactRevision());
+        for (long id : applier.leaseCommands().changed()) {
+            LeaseState lease = leases.get(id);
+            if (lease != null) {
+                leaseObserver.changed(lease);
+            }
+        }
+        applier.leaseCommands().removed().forEach(leaseObserver::ended);
+        compactor.compactTo(after.compactRevision());
+    }
+
+    @Override
+    public void advance(LogPosition position) {
+        if (position.index() > published.applied().index()) {
+            MetaState after = published.withApplied(position);
+            image.clear();
+            image.put(Rows.META_STATE, after.encode());
+            store.write(image);
+            counted.applied(position.index(), List.of());
+            published = after;
+            hashes.add(position.index(), after.hash());
+        }
+    }
+
+    @Override
+    public LogPosition applied() {
+        return published.applied();
+    }
+
+    @Override
+    public long revision() {
+        return published.revision();
+    }
+
+    @Override
+    public long compactRevision() {
+        return published.compactRevision();
+    }
+
+    @Override
+    public ClusterIncarnation incarnation() {
+        return incarnation;
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    /** The table is updated before its revision is published, so no reader sees new data under outdated permissions. */
+    @Override
+    public AccessTable access() {
+        return access.table();
+    }
+
+    @Override
+    public long wallTimeMs() {
+        return published.wallTimeMs();
+    }
+
+    @Override
+    public long leaseTimeMs() {
+        return published.leaseTimeMs();
+    }
+
+    @Override
+    public KeyspaceView view() {
+        return new StoredView(store.snapshot(), counted);
+    }
+
+    /**
+     * Reads the latest record without opening a snapshot.
+     *
+     * <p>The revision is read first and the record second, so the record is at least as new as the revision. If the
+     * record was last modified at or before that revision, it did not change between that revision and the read. It is
+     * therefore the record at that revision. A missing record does not show when it was deleted, so that result is
+     * valid only if no entry was written meanwhile.
+     *
+     * <p>In all other cases this falls back to a view. It also does so while an entry is being written: views may
+     * already show that entry, and a client that saw it there must not get an older revision here.
+     */
+    @Override
+    public Newest newest(ByteString scopedKey) {
+        long before = writes;
+        long revision = published.revision();
+        if ((before & 1) != 0) {
+            return Keyspace.super.newest(scopedKey);
+        }
+        KeyRecord found = newest.get(scopedKey);
+        boolean shown = found != null ? found.modRevision() <= revision : writes == before;
+        return shown ? new Newest(revision, found) : Keyspace.super.newest(scopedKey);
+    }
+
+    @Override
+    public History history() {
+        return history;
+    }
+
+    @Override
+    public Optional<LeaseState> lease(long leaseId) {
+        return Optional.ofNullable(leases.get(leaseId));
+    }
+
+    @Override
+    public List<LeaseState> leases() {
+        return leases.all();
+    }
+
+    @Override
+    public List<ByteString> leaseKeys(long leaseId) {
+        return LeaseTable.keys(store.latest(), leaseId);
+    }
+
+    @Override
+    public List<IndexHash> recentHashes() {
+        return hashes.all();
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitPhysicalCompaction(long revision) {
+        return compactor.await(revision);
+    }
+
+    @Override
+    public void checkpoint(Path directory) {
+        store.checkpoint(directory);
+    }
+
+    @Override
+    public void flush() {
+        store.flush();
+    }
+
+    @Override
+    public KeyspaceStats stats() {
+        OrderedStore.Figures metrics = store.figures();
+        MetaState state = published;
+        return new KeyspaceStats(
+                metrics.diskBytes(),
+                metrics.liveBytes(),
+                metrics.estimatedRows(),
+                compactor.done(),
+                state.hash(),
+                state.applied().index());
+    }
+
+    @Override
+    public void close() {
+        compactor.stop();
+        store.close();
+    }
+}

@@ -1,0 +1,179 @@
+package dev.store.raft.keyspace.mvcc;
+
+import com.google.protobuf.ByteString;
+import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.HistoryQuery;
+import dev.store.raft.keyspace.KeyEvent;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RevisionEvents;
+import dev.store.raft.keyspace.rows.LoggedChange;
+import dev.store.raft.keyspace.rows.Rows;
+import dev.store.raft.storage.OrderedReader;
+import dev.store.raft.storage.RowCursor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one page of the revision log. It holds only a part of a large revision in memory, because a revision may have
+ * half a million changes, or several of a megabyte each.
+ *
+ * <p>The changes of a revision are returned in transaction order. If there are more than {@link #ORDERED_CHANGES}, they
+ * are returned in key order, as stored, because resuming in the middle would otherwise require sorting them all again.
+ * The order depends only on the revision, so a reader can resume on another member.
+ */
+public final class HistoryReader {
+    /** The maximum number of changes that are sorted into transaction order. */
+    public static final int ORDERED_CHANGES = 1_000;
+
+    /**
+     * The maximum number of rows scanned per call, so that a narrow watch over a long history does not monopolize the
+     * thread.
+     */
+    private static final int MAX_ROWS = 20_000;
+
+    private final OrderedReader reader;
+    private final HistoryQuery query;
+    private final List<RevisionEvents> revisions = new ArrayList<>();
+    private final List<KeyEvent> part = new ArrayList<>();
+    private long pageBytes;
+    private long partBytes;
+    private int rowsScanned;
+    /** Whether the cursor is positioned on a row. */
+    private boolean valid;
+
+    public HistoryReader(OrderedReader reader, HistoryQuery query) {
+        this.reader = reader;
+        this.query = query;
+    }
+
+    /** A matching change. If the changes together are too large to hold, the record is null and is read again later. */
+    private record Match(
+            int ordinal, ByteString key, @Nullable LoggedChange change) {}
+
+    /**
+     * @param after the key in the first revision after which to resume; null for the whole revision
+     */
+    public History.HistoryPage read(long from, @Nullable ByteString after, long through) {
+        try (RowCursor rows = reader.cursor(Rows.revisionStart(from), Rows.revisionStart(through + 1))) {
+            ByteString begun = after;
+            valid = rows.first();
+            while (valid) {
+                long revision = Rows.revisionOf(rows.key());
+                if (pageBytes >= query.pageBytes() || rowsScanned >= MAX_ROWS) {
+                    return new History.HistoryPage(revisions, revision - 1);
+                }
+                List<Match> places = places(rows, revision);
+                boolean whole = places == null ? addStored(rows, revision, begun) : addOrdered(revision, places, begun);
+                ByteString last = whole ? null : part.get(part.size() - 1).scopedKey();
+                endPart(revision);
+                if (last != null) {
+                    return new History.HistoryPage(revisions, revision - 1, last);
+                }
+                begun = null;
+            }
+            return new History.HistoryPage(revisions, through);
+        }
+    }
+
+    /** The matching changes of the revision at the cursor, or null if it has too many changes to sort. */
+    private @Nullable List<Match> places(RowCursor rows, long revision) {
+        List<Match> places = new ArrayList<>(1);
+        long held = 0;
+        for (int i = 0; valid && Rows.revisionOf(rows.key()) == revision; i++) {
+            if (i == ORDERED_CHANGES) {
+                return null;
+            }
+            rowsScanned++;
+            ByteString key = Rows.keyOfRevision(rows.key());
+            if (query.range().contains(key)) {
+                byte[] row = rows.value();
+                LoggedChange change = LoggedChange.decode(row);
+                if (wants(change)) {
+                    held += row.length;
+                    places.add(new Match(change.ordinal(), key, held <= query.partBytes() ? change : null));
+                }
+            }
+            valid = rows.next();
+        }
+        places.sort(Comparator.comparingInt(Match::ordinal));
+        return places;
+    }
+
+    /** Adds the changes after a key in transaction order. Returns false if they do not all fit. */
+    private boolean addOrdered(long revision, List<Match> places, @Nullable ByteString after) {
+        boolean begun = after == null;
+        for (Match place : places) {
+            if (begun
+                    && !add(revision, place.key(), place.change() == null ? stored(revision, place) : place.change())) {
+                return false;
+            }
+            begun |= place.key().equals(after);
+        }
+        return true;
+    }
+
+    /**
+     * Adds the changes after a key in key order, and moves to the next revision. Returns false if they do not all fit.
+     */
+    private boolean addStored(RowCursor rows, long revision, @Nullable ByteString after) {
+        ByteString from =
+                after == null ? query.range().start() : KeyRange.single(after).end();
+        valid = rows.seek(Rows.revision(revision, from));
+        while (valid && Rows.revisionOf(rows.key()) == revision) {
+            ByteString key = Rows.keyOfRevision(rows.key());
+            if (!query.range().contains(key)) {
+                break;
+            }
+            LoggedChange change = LoggedChange.decode(rows.value());
+            if (wants(change) && !add(revision, key, change)) {
+                return false;
+            }
+            valid = rows.next();
+        }
+        valid = rows.seek(Rows.revisionStart(revision + 1));
+        return true;
+    }
+
+    private boolean wants(LoggedChange change) {
+        return change.current() == null ? query.deletes() : query.puts();
+    }
+
+    private LoggedChange stored(long revision, Match place) {
+        byte[] row = reader.get(Rows.revision(revision, place.key()));
+        if (row == null) {
+            throw new IllegalStateException(
+                    "history: a change of revision " + revision + " is gone (expected: pinned)");
+        }
+        return LoggedChange.decode(row);
+    }
+
+    private boolean add(long revision, ByteString key, LoggedChange change) {
+        KeyRecord previous =
+                query.previous() && change.previousRevision() != 0 ? previous(key, change.previousRevision()) : null;
+        KeyEvent event = new KeyEvent(key, revision, change.current(), previous, change.atMs(), change.by());
+        int size = event.sizeBytes();
+        if (!part.isEmpty() && partBytes + size > query.partBytes()) {
+            return false;
+        }
+        part.add(event);
+        partBytes += size;
+        return true;
+    }
+
+    private @Nullable KeyRecord previous(ByteString key, long revision) {
+        byte[] row = reader.get(Rows.revision(revision, key));
+        return row == null ? null : LoggedChange.decode(row).current();
+    }
+
+    private void endPart(long revision) {
+        if (!part.isEmpty()) {
+            revisions.add(new RevisionEvents(revision, part));
+            part.clear();
+            pageBytes += partBytes;
+            partBytes = 0;
+        }
+    }
+}

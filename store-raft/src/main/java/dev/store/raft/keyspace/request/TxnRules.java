@@ -1,0 +1,33 @@
+package dev.store.raft.keyspace.request;
+
+import dev.store.api.Limits;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.v1.Command;
+
+/** The protocol whose semantics and limits apply to a put, deletion or transaction. */
+public enum TxnRules {
+    STORE(Limits.VALUE_BYTES, Limits.TXN_DEPTH, Limits.RESULT_BYTES),
+
+    /**
+     * The rules of etcd, from {@link FeatureLevel#ADAPTER_PARITY}. Nested compares see the state before the transaction. A range is
+     * returned whole or fails the command, and its count ignores the revision filters. A put checks its lease before its key.
+     */
+    ETCD(Limits.REQUEST_BYTES, Limits.ETCD_TXN_DEPTH, Limits.ETCD_RESULT_BYTES);
+
+    final int valueBytes;
+    final int depth;
+    public final int resultBytes;
+
+    TxnRules(int valueBytes, int depth, int resultBytes) {
+        this.valueBytes = valueBytes;
+        this.depth = depth;
+        this.resultBytes = resultBytes;
+    }
+
+    /**
+     * Members that do not support the level ignore the command's flag, so all members must ignore it below that level.
+     */
+    public static TxnRules of(Command command, int featureLevel) {
+        return command.getEtcdRules() && featureLevel >= FeatureLevel.ADAPTER_PARITY ? ETCD : STORE;
+    }
+}

@@ -1,0 +1,276 @@
+package dev.store.raft.keyspace.apply;
+
+import static dev.store.raft.keyspace.Commands.command;
+import static dev.store.raft.keyspace.Commands.deleteOp;
+import static dev.store.raft.keyspace.Commands.grant;
+import static dev.store.raft.keyspace.Commands.prefix;
+import static dev.store.raft.keyspace.Commands.putOp;
+import static dev.store.raft.keyspace.Commands.revoke;
+import static dev.store.raft.keyspace.Commands.txn;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.Delete;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.Txn;
+import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.AppliedListener;
+import dev.store.raft.keyspace.Commands;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.LogPosition;
+import dev.store.raft.keyspace.RevisionEvents;
+import dev.store.raft.lease.LeaseObserver;
+import dev.store.raft.storage.RocksStore;
+import dev.store.raft.storage.StorageOptions;
+import dev.store.raft.v1.CheckpointLeases;
+import dev.store.raft.v1.Command;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.ExpireLeases;
+import dev.store.raft.v1.LeaseDeadline;
+import dev.store.raft.v1.LogBatch;
+import dev.store.raft.v1.RenewLeases;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * A program that runs with half the heap of a node. It applies commands of every kind at their maximum size, including
+ * deletions and lease expiries whose values are larger than the heap.
+ */
+public final class SmallHeap implements AutoCloseable {
+    public static final int HEAP_MEBIBYTES = 256;
+
+    private static final int VALUES = 270;
+    /** The number of maximum-size values that the commands of one entry may write. */
+    private static final int KEPT = (int) (EntryBudget.BYTES / 3 / Limits.VALUE_BYTES);
+
+    private static final int BATCH = 10_000;
+    /** Ids of leases that only the command that removes them refers to. */
+    private static final long REVOKED = EntryBudget.LEASES;
+
+    private static final long LAPSED = EntryBudget.LEASES - 1;
+
+    private final Random random = new Random(1);
+    private final StoredKeyspace keyspace;
+    private long leaseTimeMs = 1_000;
+
+    private SmallHeap(Path directory) {
+        StorageOptions sizes = new StorageOptions(8 << 20, 64 << 20, 2);
+        this.keyspace = StoredKeyspace.open(
+                RocksStore.open(directory, sizes, SmallHeap::fail),
+                new StoredKeyspace.Observers(
+                        new IgnoredChanges(), LeaseObserver.NONE, Runnable::run, failure -> fail(failure.toString())),
+                1 << 20);
+    }
+
+    /** Applies commands of each named kind, and prints the name on success. */
+    public static void main(String[] args) throws Exception {
+        try (SmallHeap member = new SmallHeap(Path.of(args[0]))) {
+            for (int i = 1; i < args.length; i++) {
+                member.apply(Command.KindCase.valueOf(args[i]));
+                System.out.println(args[i]);
+            }
+        }
+        // Each start reloads the state that a member keeps in memory.
+        try (SmallHeap again = new SmallHeap(Path.of(args[0]))) {
+            long revision = again.keyspace.revision();
+            again.apply(Commands.as(1, 1, Commands.put("many/0", "value")));
+            expect(revision, again.keyspace.revision());
+        }
+    }
+
+    private void apply(Command.KindCase kind) {
+        switch (kind) {
+            case PUT -> {
+                largeValues(KEPT, 0);
+                LogBatch.Builder puts = LogBatch.newBuilder();
+                for (int i = 0; i < KEPT; i++) {
+                    puts.addCommands(command(Put.newBuilder().setKey(large(i)).setKeepValue(true)));
+                }
+                expect(0, apply(puts).stream().filter(CommandResult::hasFailure).count());
+            }
+            case DELETE -> deletions();
+            case TXN -> transactions();
+            case COMPACT ->
+                // Compacts everything that the deletions have left. The rows are removed at once here.
+                expect(1, apply(Commands.compact(keyspace.revision())).hasEmpty() ? 1 : 0);
+            case GRANT_LEASE -> {
+                grantAll();
+                expectFailure(ErrorCode.OVERLOADED, apply(grant(EntryBudget.LEASES + 1, 1_000)));
+            }
+            case RENEW_LEASES -> {
+                RenewLeases.Builder all = RenewLeases.newBuilder();
+                for (long id = 1; id <= Limits.KEEPALIVE_LEASES; id++) {
+                    all.addLeaseIds(id);
+                }
+                Command renew = Command.newBuilder().setRenewLeases(all).build();
+                expect(Limits.KEEPALIVE_LEASES, apply(renew).getLeases().getLeaseIdsCount());
+            }
+            case CHECKPOINT_LEASES -> {
+                CheckpointLeases.Builder all = CheckpointLeases.newBuilder();
+                for (long id = 1; id <= Limits.KEEPALIVE_LEASES; id++) {
+                    all.addLeases(due(id));
+                }
+                Command checkpoint =
+                        Command.newBuilder().setCheckpointLeases(all).build();
+                expect(Limits.KEEPALIVE_LEASES, apply(checkpoint).getLeases().getLeaseIdsCount());
+            }
+            case REVOKE_LEASE -> {
+                longKeys();
+                expect(
+                        Limits.LEASE_KEYS,
+                        apply(revoke(REVOKED)).getRevokeLease().getDeleted());
+            }
+            case EXPIRE_LEASES -> {
+                largeValues(VALUES, LAPSED);
+                leaseTimeMs += 2_000;
+                Command expire = Command.newBuilder()
+                        .setExpireLeases(ExpireLeases.newBuilder().addLeases(due(LAPSED)))
+                        .build();
+                expect(1, apply(expire).getLeases().getLeaseIdsCount());
+                expect(0, apply(delete("large/")).getDelete().getDeleted());
+            }
+            case KIND_NOT_SET -> throw new IllegalArgumentException("kind: none");
+        }
+    }
+
+    private void deletions() {
+        manyKeys(EntryBudget.CHANGES + 1);
+        expectFailure(ErrorCode.TOO_LARGE, apply(delete("many/")));
+        expect(1, apply(delete("many/0")).getDelete().getDeleted());
+        expect(EntryBudget.CHANGES, apply(delete("many/")).getDelete().getDeleted());
+        largeValues(VALUES, 0);
+        expect(VALUES, apply(delete("large/")).getDelete().getDeleted());
+    }
+
+    private void transactions() {
+        largeValues(KEPT, 0);
+        Txn.Builder keep = Txn.newBuilder();
+        for (int i = 0; i < KEPT; i++) {
+            keep.addThen(
+                    TxnOp.newBuilder().setPut(Put.newBuilder().setKey(large(i)).setKeepValue(true)));
+        }
+        expect(KEPT, apply(txn(keep)).getTxn().getResultsCount());
+
+        LogBatch.Builder reads = LogBatch.newBuilder();
+        for (int i = 0; i < 100; i++) {
+            reads.addCommands(txn(Txn.newBuilder()
+                    .addThen(Commands.rangeOp(prefix("large/1")))
+                    .addThen(putOp("read" + i, "value"))));
+        }
+        long answered = apply(reads).stream().filter(CommandResult::hasTxn).count();
+        expect(1, answered > 10 && answered < 100 ? 1 : 0);
+
+        Txn.Builder deletions = Txn.newBuilder().addThen(putOp("other", "value"));
+        for (int i = 0; i < 10; i++) {
+            deletions.addThen(deleteOp(prefix("large/" + i)));
+        }
+        expect(11, apply(txn(deletions)).getTxn().getResultsCount());
+        expect(0, apply(delete("large/")).getDelete().getDeleted());
+    }
+
+    private static ByteString large(int number) {
+        return Commands.bytes("large/" + number);
+    }
+
+    /** Values that cannot be compressed. */
+    private void largeValues(int count, long lease) {
+        for (int i = 0; i < count; i++) {
+            byte[] value = new byte[Limits.VALUE_BYTES];
+            random.nextBytes(value);
+            apply(command(Put.newBuilder()
+                    .setKey(large(i))
+                    .setValue(ByteString.copyFrom(value))
+                    .setLeaseId(lease)));
+        }
+    }
+
+    private void manyKeys(int count) {
+        LogBatch.Builder batch = LogBatch.newBuilder();
+        for (int i = 0; i < count; i++) {
+            Command put = Commands.put("many/" + (i == 0 ? "0" : "k" + i), "value");
+            batch.addCommands(i < SessionTable.MAX_SESSIONS ? Commands.as(i + 1, 1, put) : put);
+            if (batch.getCommandsCount() == BATCH || i == count - 1) {
+                apply(batch);
+                batch = LogBatch.newBuilder();
+            }
+        }
+    }
+
+    /** Attaches the maximum number of keys to the lease, each of the maximum length. */
+    private void longKeys() {
+        for (int i = 0; i < Limits.LEASE_KEYS; i += 500) {
+            LogBatch.Builder batch = LogBatch.newBuilder();
+            for (int j = i; j < i + 500; j++) {
+                String key = "k".repeat(Limits.KEY_BYTES - 10) + (1_000_000 + j);
+                batch.addCommands(Commands.put(key, "value", REVOKED));
+            }
+            apply(batch);
+        }
+    }
+
+    private void grantAll() {
+        for (int from = 1; from <= EntryBudget.LEASES; from += BATCH) {
+            LogBatch.Builder batch = LogBatch.newBuilder();
+            for (int id = from; id < from + BATCH; id++) {
+                batch.addCommands(grant(id, 1_000));
+            }
+            apply(batch);
+        }
+    }
+
+    private LeaseDeadline due(long lease) {
+        return LeaseDeadline.newBuilder()
+                .setLeaseId(lease)
+                .setEpoch(keyspace.lease(lease).orElseThrow().epoch())
+                .setDeadlineMs(leaseTimeMs)
+                .build();
+    }
+
+    private static Command delete(String prefix) {
+        return Command.newBuilder()
+                .setDelete(Delete.newBuilder().setKeys(prefix(prefix)))
+                .build();
+    }
+
+    private CommandResult apply(Command command) {
+        return apply(LogBatch.newBuilder().addCommands(command)).get(0);
+    }
+
+    private List<CommandResult> apply(LogBatch.Builder batch) {
+        LogPosition next = new LogPosition(1, keyspace.applied().index() + 1);
+        return keyspace.apply(
+                next,
+                batch.setLevel(FeatureLevel.NEWEST).setLeaseTimeMs(leaseTimeMs).build());
+    }
+
+    private static void expect(long expected, long actual) {
+        if (actual != expected) {
+            throw new AssertionError(actual + " (expected: " + expected + ")");
+        }
+    }
+
+    private static void expectFailure(ErrorCode expected, CommandResult actual) {
+        if (!actual.getFailure().getCode().equals(expected.name())) {
+            throw new AssertionError(actual + " (expected: " + expected + ")");
+        }
+    }
+
+    private static void fail(String reason) {
+        throw new AssertionError(reason);
+    }
+
+    @Override
+    public void close() {
+        keyspace.close();
+    }
+
+    private record IgnoredChanges() implements AppliedListener {
+        @Override
+        public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {}
+
+        @Override
+        public void onSnapshotInstalled(long currentRevision, long compactRevision) {}
+    }
+}
