@@ -50,11 +50,11 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
      * While leases with this many keys in total are expiring, no further expiry is proposed, so that one log entry does
      * not delete too many keys.
      */
-    private static final int KEYS_ENDING = 10_000;
+    private static final int MAX_EXPIRING_KEYS = 10_000;
 
     // The longest time that a keepalive in flight holds back an expiry. An expiry is delayed by at most this much.
     private static final long HOLD_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long RECHECK_NANOS = Duration.ofMillis(50).toNanos();
     // A proposal that was neither applied nor reported as failed is repeated after this time.
     private static final long PROPOSE_AGAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -65,9 +65,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     private final Map<Long, TimedLease> leases = new HashMap<>();
     private final TreeSet<TimedLease> turns = new TreeSet<>(TimedLease.BY_TURN);
     /** The number of keys on each lease whose expiry has been proposed. */
-    private final Map<Long, Integer> ending = new HashMap<>();
+    private final Map<Long, Integer> expiring = new HashMap<>();
 
-    private int keysEnding;
+    private int keysExpiring;
     private boolean leading;
     private long term;
     private long baseMs;
@@ -81,7 +81,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
 
     @Override
     public synchronized void lead(long newTerm, long leaseTimeMs, Collection<LeaseState> states) {
-        forget();
+        clear();
         leading = true;
         term = newTerm;
         baseMs = leaseTimeMs;
@@ -95,7 +95,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     @Override
     public synchronized void follow() {
         leading = false;
-        forget();
+        clear();
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     @Override
-    public synchronized void ended(long leaseId) {
+    public synchronized void removed(long leaseId) {
         settled(leaseId);
         TimedLease lease = leases.remove(leaseId);
         if (lease != null) {
@@ -204,13 +204,13 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         while (!turns.isEmpty() && turns.first().turnNanos <= now && due.commands() < COMMANDS_PER_TURN) {
             TimedLease lease = turns.first();
             if (mayPropose(lease, now)) {
-                if (isOver(lease, now)) {
-                    if (keysEnding >= KEYS_ENDING
-                            && !ending.containsKey(lease.state().id())) {
+                if (isExpired(lease, now)) {
+                    if (keysExpiring >= MAX_EXPIRING_KEYS
+                            && !expiring.containsKey(lease.state().id())) {
                         break;
                     }
-                    ends(lease);
-                    due.expire(lease, endMs(lease));
+                    markExpiring(lease);
+                    due.expire(lease, expiryMs(lease));
                     lease.proposed(now);
                 } else if (lease.checkpointNanos() <= now) {
                     due.checkpoint(lease, ceilMs(lease.deadlineNanos()));
@@ -244,16 +244,16 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         }
     }
 
-    private void ends(TimedLease lease) {
+    private void markExpiring(TimedLease lease) {
         settled(lease.state().id());
-        ending.put(lease.state().id(), lease.state().attachedKeys());
-        keysEnding += lease.state().attachedKeys();
+        expiring.put(lease.state().id(), lease.state().attachedKeys());
+        keysExpiring += lease.state().attachedKeys();
     }
 
     /** Stops counting a lease as expiring, because it is gone or stays alive. */
     private void settled(long leaseId) {
-        Integer keys = ending.remove(leaseId);
-        keysEnding -= keys == null ? 0 : keys;
+        Integer keys = expiring.remove(leaseId);
+        keysExpiring -= keys == null ? 0 : keys;
     }
 
     private boolean mayPropose(TimedLease lease, long now) {
@@ -261,26 +261,26 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         return !waitsForOutcome && !lease.isHeld(now);
     }
 
-    private boolean isOver(TimedLease lease, long now) {
-        return lease.deadlineNanos() <= now && endMs(lease) <= leaseTimeMs(now);
+    private boolean isExpired(TimedLease lease, long now) {
+        return lease.deadlineNanos() <= now && expiryMs(lease) <= leaseTimeMs(now);
     }
 
     /**
      * The lease clock time at which the lease may expire. The replicated deadline is never later than the in-memory
      * one.
      */
-    private long endMs(TimedLease lease) {
+    private long expiryMs(TimedLease lease) {
         return Math.max(ceilMs(lease.deadlineNanos()), lease.state().deadlineMs());
     }
 
     private long nextTurn(TimedLease lease, long now) {
         if (lease.isProposed()) {
-            return Math.max(now + LOOK_AGAIN_NANOS, lease.proposedNanos() + PROPOSE_AGAIN_NANOS);
+            return Math.max(now + RECHECK_NANOS, lease.proposedNanos() + PROPOSE_AGAIN_NANOS);
         }
-        long over = Math.max(lease.deadlineNanos(), baseNanos + MILLISECONDS.toNanos(endMs(lease) - baseMs));
+        long over = Math.max(lease.deadlineNanos(), baseNanos + MILLISECONDS.toNanos(expiryMs(lease) - baseMs));
         long wanted = Math.min(lease.checkpointNanos(), over);
         // The time is in the past while a keepalive is in flight, or just after a proposal failed.
-        return wanted > now ? wanted : now + LOOK_AGAIN_NANOS;
+        return wanted > now ? wanted : now + RECHECK_NANOS;
     }
 
     private void schedule(TimedLease lease, long atNanos) {
@@ -294,11 +294,11 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         schedule(lease, nextTurn(lease, now()));
     }
 
-    private void forget() {
+    private void clear() {
         leases.clear();
         turns.clear();
-        ending.clear();
-        keysEnding = 0;
+        expiring.clear();
+        keysExpiring = 0;
     }
 
     private @Nullable TimedLease find(String namespace, long id) {
@@ -329,9 +329,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
 
     /** Collects due leases into commands, with one open batch for each namespace and kind of command. */
     private static final class DueCommands {
-        private final Map<String, Line> expiries = new HashMap<>();
-        private final Map<String, Line> checkpoints = new HashMap<>();
-        private final List<Line> full = new ArrayList<>();
+        private final Map<String, CommandBatch> expiries = new HashMap<>();
+        private final Map<String, CommandBatch> checkpoints = new HashMap<>();
+        private final List<CommandBatch> full = new ArrayList<>();
 
         int commands() {
             return full.size() + expiries.size() + checkpoints.size();
@@ -345,9 +345,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             add(checkpoints, lease, deadlineMs, false);
         }
 
-        private void add(Map<String, Line> lines, TimedLease lease, long deadlineMs, boolean expiry) {
+        private void add(Map<String, CommandBatch> lines, TimedLease lease, long deadlineMs, boolean expiry) {
             LeaseState state = lease.state();
-            Line line = lines.computeIfAbsent(state.namespace(), name -> new Line(name, expiry, new ArrayList<>()));
+            CommandBatch line = lines.computeIfAbsent(state.namespace(), name -> new CommandBatch(name, expiry, new ArrayList<>()));
             line.deadlines.add(LeaseDeadline.newBuilder()
                     .setLeaseId(state.id())
                     .setEpoch(state.epoch())
@@ -367,13 +367,13 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         }
     }
 
-    private static final class Line {
+    private static final class CommandBatch {
         private final String namespace;
         private final boolean expiry;
         private final List<LeaseDeadline> deadlines;
         private int keys;
 
-        Line(String namespace, boolean expiry, List<LeaseDeadline> deadlines) {
+        CommandBatch(String namespace, boolean expiry, List<LeaseDeadline> deadlines) {
             this.namespace = namespace;
             this.expiry = expiry;
             this.deadlines = deadlines;

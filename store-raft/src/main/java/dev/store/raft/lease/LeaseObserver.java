@@ -10,12 +10,12 @@ public interface LeaseObserver {
         public void changed(LeaseState lease) {}
 
         @Override
-        public void ended(long leaseId) {}
+        public void removed(long leaseId) {}
     };
 
     /** A lease was granted or its replicated state changed. */
     void changed(LeaseState lease);
 
     /** A lease was revoked or has expired. */
-    void ended(long leaseId);
+    void removed(long leaseId);
 }

@@ -40,7 +40,7 @@ final class TestLeases implements LeaseKeeper {
     public void changed(LeaseState lease) {}
 
     @Override
-    public void ended(long leaseId) {}
+    public void removed(long leaseId) {}
 
     @Override
     public Renewal begin(String namespace, List<Long> leaseIds) {

@@ -21,7 +21,7 @@ class LeaderLeaseKeeperTest {
     // The clock wraps in the middle of the tests, as System.nanoTime may.
     private long nanos = Long.MAX_VALUE - 2_000_000_000L;
     private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
-    private final LeaseTable table = new LeaseTable();
+    private final LeaseStateModel table = new LeaseStateModel();
 
     @Test
     void theLeaseClockStartsFromWhatWasReplicatedAndRunsOnlyOnALeader() {
@@ -37,7 +37,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void aLeaseEndsAfterItsTimeAndNotBefore() {
+    void aLeaseExpiresAfterItsTtlAndNotBefore() {
         lead();
         grant(1, 20_000);
         pass(19_999);
@@ -94,7 +94,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void aLongLeaseWhoseOwnerGoesSilentIsWrittenDownOnceAndMustThenBeReplicatedAgain() {
+    void anUnrenewedLongLeaseIsCheckpointedOnceAndItsNextKeepaliveIsLogged() {
         lead();
         grant(1, 60_000);
         keepAlive(1);
@@ -112,7 +112,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void shortLeasesAreNeverWrittenDown() {
+    void shortLeasesAreNeverCheckpointed() {
         lead();
         grant(1, 10_000);
         keepAlive(1);
@@ -121,7 +121,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void aNewLeaderGivesWhatIsLeftOfAWrittenDeadlineAndTheFullTimeToWhatWasKeptAlive() {
+    void aNewLeaderKeepsCheckpointedDeadlinesAndGivesRenewedLeasesTheirFullTtl() {
         LeaseState written = new LeaseState(1, "default", 60_000, 0, 100_000, 3, false, 0, null);
         LeaseState kept = new LeaseState(2, "default", 60_000, 0, 100_000, 3, true, 0, null);
         LeaseState shortOne = new LeaseState(3, "default", 5_000, 0, 71_000, 3, true, 0, null);
@@ -196,7 +196,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void aKeepaliveOfALeaseWhoseExpiryIsProposedObeysTheOrderOfTheLog() {
+    void theLogOrderDecidesBetweenAKeepaliveAndAProposedExpiry() {
         lead();
         grant(1, 5_000);
         grant(2, 5_000);
@@ -284,7 +284,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void manyLeasesEndWithFewCommandsOfAtMostAThousandEach() {
+    void manyLeasesExpireInFewCommandsOfAtMostAThousandEach() {
         lead();
         for (int id = 1; id <= 10_500; id++) {
             grant(id, 5_000);
@@ -298,7 +298,7 @@ class LeaderLeaseKeeperTest {
     }
 
     @Test
-    void leasesWithManyKeysEndAFewAtATime() {
+    void leasesWithManyKeysExpireAFewAtATime() {
         List<LeaseState> leases = new ArrayList<>();
         for (int id = 1; id <= 10; id++) {
             leases.add(new LeaseState(id, "default", 5_000, 0, 5_000, id, true, 6_000, null));
@@ -313,13 +313,13 @@ class LeaderLeaseKeeperTest {
                 command.getExpireLeases().getLeasesList().forEach(lease -> ended.add(lease.getLeaseId()));
             }
             assertThat(keeper.due()).as("while these are expiring").isEmpty();
-            ended.forEach(keeper::ended);
+            ended.forEach(keeper::removed);
         }
         assertThat(ended).hasSize(10).doesNotHaveDuplicates();
     }
 
     @Test
-    void aLeaseWhoseEndFailedHoldsBackNoOther() {
+    void aFailedExpiryHoldsBackNoOtherLease() {
         keeper.lead(
                 TERM,
                 0,
@@ -373,7 +373,7 @@ class LeaderLeaseKeeperTest {
         assertThat(keeper.complete(keeper.begin("", List.of(1L)))).containsExactly(5_000L);
 
         late.forEach(command ->
-                table.apply(new LeaseTable.Entry(TERM + 2, TERM + 2, keeper.leaseTimeMs() + 90_000, command), keeper));
+                table.apply(new LeaseStateModel.Entry(TERM + 2, TERM + 2, keeper.leaseTimeMs() + 90_000, command), keeper));
 
         assertThat(table.has(1)).isTrue();
     }
@@ -411,6 +411,6 @@ class LeaderLeaseKeeperTest {
     }
 
     private void apply(Command command) {
-        table.apply(new LeaseTable.Entry(TERM, TERM, keeper.leaseTimeMs(), command), keeper);
+        table.apply(new LeaseStateModel.Entry(TERM, TERM, keeper.leaseTimeMs(), command), keeper);
     }
 }

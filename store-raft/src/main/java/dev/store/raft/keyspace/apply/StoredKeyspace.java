@@ -212,7 +212,7 @@ public final class StoredKeyspace implements Keyspace {
                 leaseObserver.changed(lease);
             }
         }
-        applier.leaseCommands().removed().forEach(leaseObserver::ended);
+        applier.leaseCommands().removed().forEach(leaseObserver::removed);
         compactor.compactTo(after.compactRevision());
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * A model of the replicated lease state, following the rules in command.proto. Each member has one, fed from the same
  * log.
  */
-final class LeaseTable {
+final class LeaseStateModel {
     private final Map<Long, LeaseState> leases = new TreeMap<>();
     private final List<Long> ended = new ArrayList<>();
     private long leaseTimeMs;
@@ -82,7 +82,7 @@ final class LeaseTable {
                 && leaseTimeMs >= lease.deadlineMs()) {
             leases.remove(lease.id());
             ended.add(lease.id());
-            keeper.ended(lease.id());
+            keeper.removed(lease.id());
         }
     }
 

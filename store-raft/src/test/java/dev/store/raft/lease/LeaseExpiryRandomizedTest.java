@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * their term, or appended in a later term. No lease may expire before the time that its owner was promised, and all
  * must expire once the owners stop renewing.
  */
-class LeaseLifeTest {
+class LeaseExpiryRandomizedTest {
     private static final int STEPS = 4_000;
     private static final long[] TTLS_MS = {1_000, 5_000, 10_000, 15_000, 40_000};
 
-    private final List<LeaseTable.Entry> log = new ArrayList<>();
+    private final List<LeaseStateModel.Entry> log = new ArrayList<>();
     private final List<Member> members = List.of(new Member(), new Member());
     private final List<Delayed> delayed = new ArrayList<>();
     private final Map<Long, Long> promisedNanos = new HashMap<>();
@@ -36,7 +36,7 @@ class LeaseLifeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void noLeaseEndsEarlyAndAllEndAtLast(int seed) {
+    void noLeaseExpiresEarlyAndAllExpireEventually(int seed) {
         Random random = new Random(seed);
         changeLeader(0);
         for (int step = 0; step < STEPS; step++) {
@@ -135,12 +135,12 @@ class LeaseLifeTest {
     private void arriveLate(Random random) {
         if (!delayed.isEmpty()) {
             Delayed late = delayed.remove(random.nextInt(delayed.size()));
-            log.add(new LeaseTable.Entry(term, late.term(), late.stampMs(), late.command()));
+            log.add(new LeaseStateModel.Entry(term, late.term(), late.stampMs(), late.command()));
         }
     }
 
     private void append(Member leading, Command command) {
-        log.add(new LeaseTable.Entry(term, term, leading.keeper.leaseTimeMs(), command));
+        log.add(new LeaseStateModel.Entry(term, term, leading.keeper.leaseTimeMs(), command));
     }
 
     private void applyAll() {
@@ -162,7 +162,7 @@ class LeaseLifeTest {
     }
 
     private final class Member {
-        private final LeaseTable table = new LeaseTable();
+        private final LeaseStateModel table = new LeaseStateModel();
         private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
         private int applied;
     }
