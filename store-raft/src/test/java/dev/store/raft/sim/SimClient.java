@@ -67,7 +67,7 @@ final class SimClient {
         };
         time.after(600, 2_000, again);
         leading.get(time.below(leading.size()))
-                .propose(new Pending(
+                .propose(new PendingCommand(
                         command,
                         result -> {
                             if (!over[0]) {
@@ -82,7 +82,7 @@ final class SimClient {
         if (result.hasFailure()) {
             ErrorCode code = ErrorCode.valueOf(result.getFailure().getCode());
             if (code != ErrorCode.COMPACTED && code != ErrorCode.FUTURE_REVISION) {
-                throw new BrokenPromise("Exactly once", "a valid operation succeeds", result.toString());
+                throw new InvariantViolation("Exactly once", "a valid operation succeeds", result.toString());
             }
         } else if (result.hasTxn()) {
             cluster.truth.acknowledged(id, sequence);
@@ -104,7 +104,7 @@ final class SimClient {
             return command.setCompact(Compact.newBuilder().setRevision(revision))
                     .build();
         }
-        Txn.Builder txn = Txn.newBuilder().addThen(put(SimTruth.counter(id), Long.toString(sequence)));
+        Txn.Builder txn = Txn.newBuilder().addThen(put(SimOracle.counter(id), Long.toString(sequence)));
         int more = time.chance(0.1) ? 8 : time.below(4);
         for (int i = 0; i < more; i++) {
             // Each operation of a transaction has separate keys.

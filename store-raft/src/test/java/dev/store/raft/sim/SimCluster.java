@@ -11,8 +11,8 @@ import java.util.List;
  */
 final class SimCluster {
     final SimTime time;
-    final SimTruth truth = new SimTruth();
-    final LeasePromises leases;
+    final SimOracle truth = new SimOracle();
+    final LeaseInvariants leases;
     final SimBug bug;
     final List<SimMember> members = new ArrayList<>();
     final List<Entry> log = new ArrayList<>();
@@ -26,7 +26,7 @@ final class SimCluster {
     SimCluster(SimTime time, SimBug bug, int size) {
         this.time = time;
         this.bug = bug;
-        this.leases = new LeasePromises(time);
+        this.leases = new LeaseInvariants(time);
         for (int id = 0; id < size; id++) {
             members.add(new SimMember(this, id));
         }
@@ -95,13 +95,13 @@ final class SimCluster {
 
     /** The commands that wait for the outcome of a batch. */
     static final class Proposal {
-        private final List<Pending> pending;
+        private final List<PendingCommand> pending;
         private final int proposer;
         private final int incarnation;
         private boolean appended;
         private boolean over;
 
-        Proposal(List<Pending> pending, int proposer, int incarnation) {
+        Proposal(List<PendingCommand> pending, int proposer, int incarnation) {
             this.pending = List.copyOf(pending);
             this.proposer = proposer;
             this.incarnation = incarnation;
@@ -111,7 +111,7 @@ final class SimCluster {
             return proposer == member && incarnation == memberIncarnation;
         }
 
-        List<Pending> takePending() {
+        List<PendingCommand> takePending() {
             if (over) {
                 return List.of();
             }
@@ -120,7 +120,7 @@ final class SimCluster {
         }
 
         void giveUp() {
-            takePending().forEach(Pending::fail);
+            takePending().forEach(PendingCommand::fail);
         }
     }
 }

@@ -151,7 +151,7 @@ final class SimLeaseOwner {
             onUnknown.run();
             return;
         }
-        member.propose(new Pending(
+        member.propose(new PendingCommand(
                 command,
                 result -> {
                     if (result.hasFailure()) {

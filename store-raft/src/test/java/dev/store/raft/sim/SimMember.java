@@ -46,7 +46,7 @@ final class SimMember implements WatchSource, AppliedListener {
     private long wallOffsetMs;
     private long announcedRevision;
     private boolean applying;
-    private final List<Pending> queue = new ArrayList<>();
+    private final List<PendingCommand> queue = new ArrayList<>();
     private final List<SimWatcher> watchers = new ArrayList<>();
 
     SimMember(SimCluster cluster, int id) {
@@ -219,7 +219,7 @@ final class SimMember implements WatchSource, AppliedListener {
     }
 
     /** Submits a command to this member, which must believe that it is the leader. */
-    void propose(Pending pending) {
+    void propose(PendingCommand pending) {
         queue.add(pending);
         if (queue.size() == 1) {
             runLater(0, 3, incarnation, this::proposeQueue);
@@ -227,10 +227,10 @@ final class SimMember implements WatchSource, AppliedListener {
     }
 
     private void proposeQueue() {
-        List<Pending> gathered = List.copyOf(queue);
+        List<PendingCommand> gathered = List.copyOf(queue);
         queue.clear();
         if (leadsInTerm == 0 || keyspace == null) {
-            gathered.forEach(Pending::fail);
+            gathered.forEach(PendingCommand::fail);
             return;
         }
         LogBatch.Builder batch = LogBatch.newBuilder()
@@ -245,7 +245,7 @@ final class SimMember implements WatchSource, AppliedListener {
         if (leadsInTerm != 0 && isReady()) {
             LeaseKeeper proposer = keeper;
             for (Command command : keeper.due()) {
-                propose(new Pending(command, result -> {}, () -> proposer.failed(command)));
+                propose(new PendingCommand(command, result -> {}, () -> proposer.failed(command)));
             }
         }
     }
@@ -283,12 +283,12 @@ final class SimMember implements WatchSource, AppliedListener {
         LogBatch batch = faults.applied(entry.batch(), keyspace);
         List<CommandResult> results = keyspace.apply(new LogPosition(entry.term(), index), batch);
         if (keyspace.applied().index() != index) {
-            throw SimTruth.disagree("member " + id + " is at " + keyspace.applied() + " after entry " + index);
+            throw SimOracle.disagree("member " + id + " is at " + keyspace.applied() + " after entry " + index);
         }
         cluster.truth.applied(id, index, keyspace.stats().stateHash());
         noteExpiries(batch, results);
         if (entry.proposal().isOf(id, incarnation) && (cluster.calm || !time.chance(0.1))) {
-            List<Pending> pending = entry.proposal().takePending();
+            List<PendingCommand> pending = entry.proposal().takePending();
             for (int i = 0; i < pending.size(); i++) {
                 pending.get(i).done(results.get(i));
             }

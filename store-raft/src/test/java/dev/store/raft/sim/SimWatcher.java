@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SimWatcher {
     private final SimCluster cluster;
     private final SimTime time;
-    private final WatchPromises promises;
+    private final WatchInvariants promises;
     private WatchSpec spec;
     private @Nullable SimMember member;
     private @Nullable Watcher watcher;
@@ -34,7 +34,7 @@ final class SimWatcher {
         this.cluster = cluster;
         this.time = cluster.time;
         this.spec = spec(0);
-        this.promises = new WatchPromises(cluster.truth, "watcher " + number, spec);
+        this.promises = new WatchInvariants(cluster.truth, "watcher " + number, spec);
         time.after(0, 5_000, this::connect);
         time.every(500, 4_000, this::disturb);
     }
@@ -183,7 +183,7 @@ final class SimWatcher {
             spec = spec(cluster.truth.revision());
             promises.restart(spec);
         } else if (canceled.code() != ErrorCode.NOT_READY) {
-            throw new BrokenPromise("Resumable", "a watch is canceled only for a valid reason", canceled.toString());
+            throw new InvariantViolation("Resumable", "a watch is canceled only for a valid reason", canceled.toString());
         }
         Objects.requireNonNull(watcher).close();
         Objects.requireNonNull(member).left(this);

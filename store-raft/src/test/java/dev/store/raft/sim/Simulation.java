@@ -38,13 +38,13 @@ final class Simulation {
         }
     }
 
-    /** Runs one seed. Throws {@link BrokenPromise} if an invariant is violated. */
-    static Figures run(long seed, SimBug bug) {
+    /** Runs one seed. Throws {@link InvariantViolation} if an invariant is violated. */
+    static Stats run(long seed, SimBug bug) {
         Simulation simulation = new Simulation(seed, bug);
         simulation.storm();
         simulation.calm();
         simulation.checkEnd();
-        return simulation.figures();
+        return simulation.metrics();
     }
 
     private void storm() {
@@ -71,10 +71,10 @@ final class Simulation {
     private void checkEnd() {
         for (SimMember member : cluster.members) {
             if (member.keyspace().applied().index() != cluster.log.size() - 1) {
-                throw SimTruth.disagree("member " + member.id + " never caught up");
+                throw SimOracle.disagree("member " + member.id + " never caught up");
             }
             if (!member.keyspace().leases().isEmpty()) {
-                throw new BrokenPromise(
+                throw new InvariantViolation(
                         "Lease",
                         "eventually expires when its owner stops renewing",
                         "still there: " + member.keyspace().leases());
@@ -87,7 +87,7 @@ final class Simulation {
             }
         }
         if (contents.stream().distinct().count() != 1) {
-            throw SimTruth.disagree("contents differ: " + contents);
+            throw SimOracle.disagree("contents differ: " + contents);
         }
         watchers.forEach(SimWatcher::finished);
     }
@@ -102,8 +102,8 @@ final class Simulation {
         return cluster.members.get(time.below(MEMBERS));
     }
 
-    private Figures figures() {
-        return new Figures(
+    private Stats metrics() {
+        return new Stats(
                 time.steps(),
                 cluster.log.size(),
                 cluster.truth.revision(),
@@ -119,7 +119,7 @@ final class Simulation {
     }
 
     /** Counters of what happened, to verify that the faults took effect. */
-    record Figures(
+    record Stats(
             long steps,
             int entries,
             long revisions,

@@ -28,7 +28,7 @@ class SimulationTest {
         boolean inABuild = wanted == null && replayed == null;
         long startNanos = System.nanoTime();
 
-        Bites bites = new Bites();
+        FaultCoverage bites = new FaultCoverage();
         for (long seed = first; seed < first + seeds; seed++) {
             bites.add(run(seed, SimBug.NONE));
             boolean late = System.nanoTime() - startNanos > TIME_IN_A_BUILD.toNanos();
@@ -51,11 +51,11 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource(value = SimBug.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void aSeededBugIsCaughtByThePromiseThatItBreaks(SimBug bug) {
+    void aSeededBugIsCaughtByTheInvariantThatItViolates(SimBug bug) {
         for (long seed = 1; seed <= SEEDS_TO_FIND_A_BUG; seed++) {
             try {
                 Simulation.run(seed, bug);
-            } catch (BrokenPromise caught) {
+            } catch (InvariantViolation caught) {
                 assertThat(caught.getMessage()).containsPattern(Pattern.compile("^(" + bug.caughtBy() + ") \\("));
                 return;
             }
@@ -63,7 +63,7 @@ class SimulationTest {
         throw new AssertionError(bug + " was not caught with " + SEEDS_TO_FIND_A_BUG + " seeds");
     }
 
-    private static Simulation.Figures run(long seed, SimBug bug) {
+    private static Simulation.Stats run(long seed, SimBug bug) {
         try {
             return Simulation.run(seed, bug);
         } catch (RuntimeException | AssertionError e) {
@@ -76,7 +76,7 @@ class SimulationTest {
     }
 
     /** Checks that the faults took effect, because a simulation in which nothing goes wrong proves nothing. */
-    private static final class Bites {
+    private static final class FaultCoverage {
         private int lagged;
         private int resumed;
         private int late;
@@ -87,16 +87,16 @@ class SimulationTest {
         private int seeds;
         private int delivered;
 
-        void add(Simulation.Figures figures) {
+        void add(Simulation.Stats metrics) {
             seeds++;
-            lagged += figures.lagged();
-            resumed += figures.resumed();
-            late += figures.lateEntries();
-            repeated += figures.repeatedEntries();
-            expired += figures.expired();
-            renewed += figures.renewals();
-            elections += figures.elections();
-            delivered += figures.delivered();
+            lagged += metrics.lagged();
+            resumed += metrics.resumed();
+            late += metrics.lateEntries();
+            repeated += metrics.repeatedEntries();
+            expired += metrics.expired();
+            renewed += metrics.renewals();
+            elections += metrics.elections();
+            delivered += metrics.delivered();
         }
 
         void check() {

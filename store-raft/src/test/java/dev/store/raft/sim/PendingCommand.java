@@ -5,7 +5,7 @@ import dev.store.raft.v1.CommandResult;
 import java.util.function.Consumer;
 
 /** A command that was submitted to a member, with the callbacks for its outcome. */
-record Pending(Command command, Consumer<CommandResult> onResult, Runnable onUnknown) {
+record PendingCommand(Command command, Consumer<CommandResult> onResult, Runnable onUnknown) {
     void done(CommandResult result) {
         onResult.accept(result);
     }

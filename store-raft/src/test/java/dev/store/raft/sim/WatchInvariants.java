@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Checks everything that one watcher receives, over all its connections, against the guarantees of a watch. */
-final class WatchPromises {
+final class WatchInvariants {
     private static final String ORDERED = "events arrive in revision order";
     private static final String UNIQUE = "no event arrives twice";
     private static final String RELIABLE = "no event is skipped";
@@ -27,7 +27,7 @@ final class WatchPromises {
             "progress R: every event up to R has arrived, and every later event has a higher revision";
     private static final String SNAPSHOT = "the snapshot is the state at its revision, and the changes after it follow";
 
-    private final SimTruth truth;
+    private final SimOracle truth;
     private final String who;
     private WatchSpec spec;
     // All events up to this revision have arrived; -1 before the watch was created.
@@ -37,7 +37,7 @@ final class WatchPromises {
     private final List<KeyValue> entries = new ArrayList<>();
     private int delivered;
 
-    WatchPromises(SimTruth truth, String who, WatchSpec spec) {
+    WatchInvariants(SimOracle truth, String who, WatchSpec spec) {
         this.truth = truth;
         this.who = who;
         this.spec = spec;
@@ -109,7 +109,7 @@ final class WatchPromises {
         boolean partly = batch.fragment() && spec.fragment();
         boolean right = partly ? got.size() < wanted.size() : got.size() == wanted.size();
         for (int i = 0; right && i < got.size(); i++) {
-            right = got.get(i).toBuilder().clearPrevious().build().equals(SimTruth.toEvent(wanted.get(i)));
+            right = got.get(i).toBuilder().clearPrevious().build().equals(SimOracle.toEvent(wanted.get(i)));
         }
         if (!right) {
             explain(got, wanted, batch);
@@ -170,7 +170,7 @@ final class WatchPromises {
 
     private void explain(List<Event> got, List<KeyEvent> wanted, WatchOutput.Events batch) {
         String what = "got " + brief(got) + ", wanted "
-                + brief(wanted.stream().map(SimTruth::toEvent).toList()) + " after revision " + position + " up to "
+                + brief(wanted.stream().map(SimOracle::toEvent).toList()) + " after revision " + position + " up to "
                 + batch.revision();
         long last = 0;
         Set<String> seen = new HashSet<>();
@@ -190,7 +190,7 @@ final class WatchPromises {
             check(gotOf.containsKey(revision.getKey()) || batch.fragment(), "Reliable", RELIABLE, what);
             check(revision.getValue().equals(gotOf.get(revision.getKey())), "Atomic", ATOMIC, what);
         }
-        throw new BrokenPromise("Content", "events say what happened", who + ": " + what);
+        throw new InvariantViolation("Content", "events say what happened", who + ": " + what);
     }
 
     private static String brief(List<Event> events) {
@@ -203,7 +203,7 @@ final class WatchPromises {
 
     private void check(boolean holds, String name, String promise, String what) {
         if (!holds) {
-            throw new BrokenPromise(name, promise, who + ": " + what);
+            throw new InvariantViolation(name, promise, who + ": " + what);
         }
     }
 }

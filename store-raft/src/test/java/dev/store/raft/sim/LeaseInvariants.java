@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Set;
 
 /** Checks that no lease expires before the time that was promised to its owner. */
-final class LeasePromises {
+final class LeaseInvariants {
     private final SimTime time;
     private final Map<Long, Long> promisedNanos = new HashMap<>();
     private final Map<Long, Long> endedNanos = new HashMap<>();
     private final Set<Long> revoked = new HashSet<>();
     private int expired;
 
-    LeasePromises(SimTime time) {
+    LeaseInvariants(SimTime time) {
         this.time = time;
     }
 
@@ -44,7 +44,7 @@ final class LeasePromises {
         Long ended = endedNanos.get(lease);
         Long promised = promisedNanos.get(lease);
         if (ended != null && promised != null && ended < promised && !revoked.contains(lease)) {
-            throw new BrokenPromise(
+            throw new InvariantViolation(
                     "Lease",
                     "never expires before its TTL has passed since the last acknowledged grant or keepalive",
                     "lease " + lease + " expired at " + ended / 1_000_000 + " ms, promised until "

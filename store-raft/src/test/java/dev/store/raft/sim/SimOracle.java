@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * The oracle of the simulation. It records the effects of each entry on the first member that applies it. All other
  * members must produce the same effects, and all watchers must see exactly these.
  */
-final class SimTruth {
+final class SimOracle {
     private static final String COUNTERS = "c/";
 
     private final List<RevisionEvents> revisions = new ArrayList<>();
@@ -36,7 +36,7 @@ final class SimTruth {
         long expected = before + 1;
         for (RevisionEvents events : announced) {
             if (events.revision() != expected) {
-                throw new BrokenPromise(
+                throw new InvariantViolation(
                         "Revisions rise by one",
                         "each write transaction makes the next revision",
                         "member " + member + " made " + events.revision() + " after " + (expected - 1));
@@ -65,7 +65,7 @@ final class SimTruth {
     /** Checks an operation that was acknowledged to a client. */
     void acknowledged(long client, long sequence) {
         if (!operations.contains(client + "=" + sequence)) {
-            throw new BrokenPromise(
+            throw new InvariantViolation(
                     "Exactly once",
                     "an acknowledged operation took effect",
                     "operation " + sequence + " of client " + client + " did not");
@@ -83,7 +83,7 @@ final class SimTruth {
             String operation = key.substring(COUNTERS.length()) + "="
                     + event.current().value().toStringUtf8();
             if (!operations.add(operation)) {
-                throw new BrokenPromise(
+                throw new InvariantViolation(
                         "Exactly once",
                         "an operation takes effect once, however often it is sent",
                         operation + " took effect again at revision " + event.revision());
@@ -140,7 +140,7 @@ final class SimTruth {
         return List.copyOf(entries.values());
     }
 
-    static BrokenPromise disagree(String what) {
-        return new BrokenPromise("Replicas agree", "equal logs make equal states", what);
+    static InvariantViolation disagree(String what) {
+        return new InvariantViolation("Replicas agree", "equal logs make equal states", what);
     }
 }
