@@ -27,20 +27,20 @@ final class BackgroundErrors implements AutoCloseable {
 
     private final RocksDB db;
     private final Consumer<String> listener;
-    private final ScheduledFuture<?> looks;
+    private final ScheduledFuture<?> polling;
     private boolean closed;
 
     /** Starts polling. This object must be closed before the database. */
     BackgroundErrors(RocksDB db, Consumer<String> listener) {
         this.db = db;
         this.listener = listener;
-        this.looks = TIMER.scheduleWithFixedDelay(this::look, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        this.polling = TIMER.scheduleWithFixedDelay(this::poll, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void poll() {
         String error = error();
         if (error != null) {
-            looks.cancel(false);
+            polling.cancel(false);
             listener.accept("background error of the storage: " + error
                     + "; is the disk full or damaged? See the file LOG in the database directory for details");
         }
@@ -68,7 +68,7 @@ final class BackgroundErrors implements AutoCloseable {
 
     @Override
     public void close() {
-        looks.cancel(false);
+        polling.cancel(false);
         synchronized (this) {
             closed = true;
         }

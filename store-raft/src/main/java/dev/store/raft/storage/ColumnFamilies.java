@@ -43,11 +43,11 @@ final class ColumnFamilies implements AutoCloseable {
     /**
      * Opens or creates the database in a directory. A database from a version with a single column family is migrated.
      */
-    static ColumnFamilies open(Path folder, RocksOptions options) throws RocksDBException {
+    static ColumnFamilies open(Path directory, RocksOptions options) throws RocksDBException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         RocksDB db = RocksDB.open(
                 options.database(),
-                folder.toString(),
+                directory.toString(),
                 List.of(
                         new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.rows()),
                         new ColumnFamilyDescriptor(LOG_NAME, options.log())),

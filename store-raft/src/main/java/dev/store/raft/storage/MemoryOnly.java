@@ -25,7 +25,7 @@ public final class MemoryOnly {
     }
 
     /** Whether the current thread must not read files. */
-    static boolean demanded() {
+    static boolean isActive() {
         return HERE.get();
     }
 

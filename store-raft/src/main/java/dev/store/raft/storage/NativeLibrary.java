@@ -37,16 +37,16 @@ public final class NativeLibrary {
      * effect. If the library cannot be loaded from there (the directory may be mounted {@code noexec}), the temporary
      * directory is used instead.
      */
-    public static void load(Path folder) {
+    public static void load(Path directory) {
         if (System.getenv(VARIABLE) == null) {
             try {
-                unpack(folder);
-                RocksDB.loadLibrary(List.of(folder.toAbsolutePath().toString()));
+                unpack(directory);
+                RocksDB.loadLibrary(List.of(directory.toAbsolutePath().toString()));
             } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
                 LOG.warn(
                         "cannot load the native library from its directory, using the temporary"
                                 + " directory: folder={} reason=\"{}\"",
-                        folder,
+                        directory,
                         e.toString());
             }
         }
@@ -55,7 +55,7 @@ public final class NativeLibrary {
     }
 
     /** Ensures that the directory has this build's library, and returns its path. */
-    static Path unpack(Path folder) throws IOException {
+    static Path unpack(Path directory) throws IOException {
         String name = Environment.getJniLibraryFileName("rocksdb");
         URL packed = RocksDB.class.getResource("/" + name);
         if (packed == null || !(packed.openConnection() instanceof JarURLConnection connection)) {
@@ -63,12 +63,12 @@ public final class NativeLibrary {
         }
         connection.setUseCaches(false);
         // In a directory, RocksDB expects a different file name than the one in the jar.
-        Path file = folder.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
+        Path file = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
         try (JarFile jar = connection.getJarFile()) {
             JarEntry entry = connection.getJarEntry();
             if (!holds(file, entry)) {
-                empty(Files.createDirectories(folder));
-                Path part = folder.resolve("part");
+                empty(Files.createDirectories(directory));
+                Path part = directory.resolve("part");
                 try (InputStream library = jar.getInputStream(entry)) {
                     Files.copy(library, part);
                 }
@@ -79,8 +79,8 @@ public final class NativeLibrary {
     }
 
     /** Deletes partial files, and libraries of other builds, which may have other names. */
-    private static void empty(Path folder) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+    private static void empty(Path directory) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 Files.delete(file);
             }

@@ -23,19 +23,19 @@ public interface OrderedStore extends AutoCloseable {
     OrderedReader snapshot();
 
     /** Writes a batch atomically. */
-    void write(WriteImage image);
+    void write(WriteBatchBuffer image);
 
     /** Flushes all data in memory to files. */
     void flush();
 
     /** Creates a copy of the current state in a new directory on the same file system. */
-    void checkpoint(Path folder);
+    void checkpoint(Path directory);
 
     /** Hints that many rows in a range were deleted, so that their disk space should be reclaimed. */
     void reclaim(byte[] from, byte[] to);
 
     /** Returns size statistics. */
-    Figures figures();
+    Stats stats();
 
     /** Closes the store. Snapshot readers stay usable until they are closed. */
     @Override
@@ -48,5 +48,5 @@ public interface OrderedStore extends AutoCloseable {
      * @param liveBytes the estimated size of the rows that are not deleted
      * @param estimatedRows the estimated number of rows
      */
-    record Figures(long diskBytes, long liveBytes, long estimatedRows) {}
+    record Stats(long diskBytes, long liveBytes, long estimatedRows) {}
 }

@@ -39,7 +39,7 @@ final class RocksCursor implements RowCursor {
         if (snapshot != null) {
             options.setSnapshot(snapshot);
         }
-        if (MemoryOnly.demanded()) {
+        if (MemoryOnly.isActive()) {
             options.setReadTier(ReadTier.BLOCK_CACHE_TIER);
         }
         this.iterator = db.newIterator(family, options);

@@ -29,7 +29,7 @@ final class RocksReader implements OrderedReader {
     public byte @Nullable [] get(byte[] key) {
         store.acquire();
         try {
-            return families.db().get(families.of(key), MemoryOnly.demanded() ? inMemory() : options, key);
+            return families.db().get(families.of(key), MemoryOnly.isActive() ? inMemory() : options, key);
         } catch (RocksDBException e) {
             throw MemoryOnly.failure("cannot read a row", e);
         } finally {

@@ -46,13 +46,13 @@ public final class RocksStore implements OrderedStore {
      *     acknowledged writes may not reach the disk
      * @throws StorageException if the database cannot be opened
      */
-    public static RocksStore open(Path folder, StorageOptions sizes, Consumer<String> onBackgroundError) {
+    public static RocksStore open(Path directory, StorageOptions sizes, Consumer<String> onBackgroundError) {
         RocksOptions options = new RocksOptions(sizes, onBackgroundError);
         try {
-            return new RocksStore(ColumnFamilies.open(folder, options), options);
+            return new RocksStore(ColumnFamilies.open(directory, options), options);
         } catch (RocksDBException e) {
             options.close();
-            throw new StorageException("cannot open the database in " + folder, e);
+            throw new StorageException("cannot open the database in " + directory, e);
         }
     }
 
@@ -69,7 +69,7 @@ public final class RocksStore implements OrderedStore {
     }
 
     @Override
-    public void write(WriteImage image) {
+    public void write(WriteBatchBuffer image) {
         acquire();
         int rows = image.count();
         try (WriteBatch batch = batch(image)) {
@@ -82,13 +82,13 @@ public final class RocksStore implements OrderedStore {
     }
 
     /** A large batch is copied row by row, because serializing it whole would need twice its size on the heap. */
-    private WriteBatch batch(WriteImage image) {
+    private WriteBatch batch(WriteBatchBuffer image) {
         if (image.isOnePiece()) {
             return new WriteBatch(image.toByteArray(families.logFamily()));
         }
         WriteBatch batch = new WriteBatch();
         try {
-            image.handOver(new BatchRows(families, batch));
+            image.drainTo(new BatchRows(families, batch));
             return batch;
         } catch (StorageException e) {
             batch.close();
@@ -96,7 +96,7 @@ public final class RocksStore implements OrderedStore {
         }
     }
 
-    private record BatchRows(ColumnFamilies families, WriteBatch batch) implements WriteImage.Visitor {
+    private record BatchRows(ColumnFamilies families, WriteBatch batch) implements WriteBatchBuffer.Visitor {
         @Override
         public void put(byte[] key, byte[] value) {
             try {
@@ -129,12 +129,12 @@ public final class RocksStore implements OrderedStore {
     }
 
     @Override
-    public void checkpoint(Path folder) {
+    public void checkpoint(Path directory) {
         acquire();
         try {
-            Checkpoints.create(db, folder);
+            Checkpoints.create(db, directory);
         } catch (RocksDBException | IOException e) {
-            throw new StorageException("cannot create a checkpoint in " + folder, e);
+            throw new StorageException("cannot create a checkpoint in " + directory, e);
         } finally {
             release();
         }
@@ -154,10 +154,10 @@ public final class RocksStore implements OrderedStore {
     }
 
     @Override
-    public Figures figures() {
+    public Stats stats() {
         acquire();
         try {
-            return new Figures(
+            return new Stats(
                     db.getAggregatedLongProperty("rocksdb.total-sst-files-size")
                             + db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"),
                     db.getAggregatedLongProperty("rocksdb.estimate-live-data-size"),

@@ -49,11 +49,11 @@ class ReclaimTest {
             put("k");
         }
         store.flush();
-        assertThat(store.figures().diskBytes()).isGreaterThan(ALL * 9 / 10);
+        assertThat(store.stats().diskBytes()).isGreaterThan(ALL * 9 / 10);
 
         compact();
 
-        assertThat(store.figures().diskBytes()).isLessThan(ALL / 4);
+        assertThat(store.stats().diskBytes()).isLessThan(ALL / 4);
         assertThat(test.value("k")).isPresent();
     }
 
@@ -68,11 +68,11 @@ class ReclaimTest {
         assertThat(test.apply(delete).getDelete().getDeleted()).isEqualTo(VALUES);
         put("other");
         store.flush();
-        assertThat(store.figures().diskBytes()).isGreaterThan(ALL * 9 / 10);
+        assertThat(store.stats().diskBytes()).isGreaterThan(ALL * 9 / 10);
 
         compact();
 
-        assertThat(store.figures().diskBytes()).isLessThan(ALL / 4);
+        assertThat(store.stats().diskBytes()).isLessThan(ALL / 4);
     }
 
     private void put(String key) {

@@ -5,7 +5,7 @@ import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.MemoryStore;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.LeaseDeadline;
@@ -103,7 +103,7 @@ final class SimFaults {
     MemoryStore afterCrash(MemoryStore store) {
         MemoryStore crashed = store.crash();
         if (staleState != null) {
-            WriteImage image = new WriteImage();
+            WriteBatchBuffer image = new WriteBatchBuffer();
             image.put(META_STATE, staleState);
             crashed.write(image);
         }

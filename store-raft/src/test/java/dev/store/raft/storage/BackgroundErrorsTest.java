@@ -23,9 +23,9 @@ class BackgroundErrorsTest {
     private static final int FILES_OF_A_COMPACTION = 4;
 
     @Test
-    void aFlushThatFailsIsToldThoughNothingMoreIsWritten(@TempDir Path folder) throws Exception {
+    void aFailedFlushIsReportedWithoutFurtherWrites(@TempDir Path directory) throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();
-        Path database = folder.resolve("db");
+        Path database = directory.resolve("db");
         try (RocksStore store = RocksStore.open(database, SMALL, told::complete)) {
             delete(database);
             fillMemory(store);
@@ -36,13 +36,13 @@ class BackgroundErrorsTest {
 
     /** The listener exits the process, and exit would wait forever if the listener ran on a RocksDB thread. */
     @Test
-    void aCompactionThatFailsIsToldOnAThreadOfOurOwn(@TempDir Path folder) throws Exception {
+    void aFailedCompactionIsReportedOnAJavaThread(@TempDir Path directory) throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();
         Consumer<String> listener =
                 error -> told.complete(Thread.currentThread().getName() + ": " + error);
-        try (RocksStore store = RocksStore.open(folder, SMALL, listener)) {
+        try (RocksStore store = RocksStore.open(directory, SMALL, listener)) {
             writeFile(store);
-            damageFirstBlocks(folder);
+            damageFirstBlocks(directory);
             causeCompaction(store);
 
             assertThat(told.get(20, TimeUnit.SECONDS)).contains("storage-errors", "checksum mismatch");
@@ -62,7 +62,7 @@ class BackgroundErrorsTest {
     private static void writeFile(RocksStore store) {
         byte[] value = new byte[1_000];
         new Random(1).nextBytes(value);
-        WriteImage image = new WriteImage();
+        WriteBatchBuffer image = new WriteBatchBuffer();
         image.put(new byte[] {'a'}, value);
         // Files with one row each would be moved without being read.
         image.put(new byte[] {'b'}, value);
@@ -70,8 +70,8 @@ class BackgroundErrorsTest {
         store.flush();
     }
 
-    private static void damageFirstBlocks(Path folder) throws IOException {
-        try (DirectoryStream<Path> tables = Files.newDirectoryStream(folder, "*.sst")) {
+    private static void damageFirstBlocks(Path directory) throws IOException {
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(directory, "*.sst")) {
             for (Path table : tables) {
                 try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
                     file.write(ByteBuffer.allocate(100), 100);
@@ -84,7 +84,7 @@ class BackgroundErrorsTest {
     private static void fillMemory(RocksStore store) {
         try {
             for (int i = 0; i < 400; i++) {
-                WriteImage image = new WriteImage();
+                WriteBatchBuffer image = new WriteBatchBuffer();
                 image.put(ByteBuffer.allocate(5).put((byte) 'a').putInt(i).array(), new byte[1_000]);
                 store.write(image);
             }
@@ -93,12 +93,12 @@ class BackgroundErrorsTest {
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
             }
         }
-        Files.delete(folder);
+        Files.delete(directory);
     }
 }

@@ -16,19 +16,19 @@ class CheckpointsTest {
     private static final byte[] KEY = "k".getBytes(UTF_8);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void copyWithoutLinksHoldsUnflushedWritesAndNoLaterOnes() throws RocksDBException, IOException {
         RocksDB.loadLibrary();
-        try (RocksDB db = RocksDB.open(folder.resolve("live").toString());
+        try (RocksDB db = RocksDB.open(directory.resolve("live").toString());
                 WriteOptions noLog = new WriteOptions().setDisableWAL(true)) {
             db.put(noLog, KEY, "before".getBytes(UTF_8));
-            Checkpoints.copy(db, folder.resolve("copy"));
+            Checkpoints.copy(db, directory.resolve("copy"));
             db.put(noLog, KEY, "after".getBytes(UTF_8));
         }
 
-        try (RocksDB copy = RocksDB.open(folder.resolve("copy").toString())) {
+        try (RocksDB copy = RocksDB.open(directory.resolve("copy").toString())) {
             assertThat(copy.get(KEY)).asString(UTF_8).isEqualTo("before");
         }
     }

@@ -56,9 +56,9 @@ public final class MemoryStore implements OrderedStore {
     }
 
     @Override
-    public synchronized void write(WriteImage image) {
+    public synchronized void write(WriteBatchBuffer image) {
         writes++;
-        image.forEach(new WriteImage.Visitor() {
+        image.forEach(new WriteBatchBuffer.Visitor() {
             @Override
             public void put(byte[] key, byte[] value) {
                 rows.put(key, value);
@@ -77,7 +77,7 @@ public final class MemoryStore implements OrderedStore {
     }
 
     @Override
-    public void checkpoint(Path folder) {
+    public void checkpoint(Path directory) {
         throw new UnsupportedOperationException("use copy()");
     }
 
@@ -85,11 +85,11 @@ public final class MemoryStore implements OrderedStore {
     public void reclaim(byte[] from, byte[] to) {}
 
     @Override
-    public synchronized Figures figures() {
+    public synchronized Stats stats() {
         long bytes = rows.entrySet().stream()
                 .mapToLong(row -> row.getKey().length + row.getValue().length)
                 .sum();
-        return new Figures(bytes, bytes, rows.size());
+        return new Stats(bytes, bytes, rows.size());
     }
 
     @Override

@@ -17,31 +17,31 @@ class NativeLibraryTest {
     private static final FileTime BEFORE = FileTime.fromMillis(0);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Uses a separate JVM, because the test JVM may already have loaded the library. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void theLibraryIsLoadedOutOfItsFolder() throws IOException, InterruptedException {
+    void theLibraryIsLoadedFromItsDirectory() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Loading.class.getName(),
-                        folder.toString())
+                        directory.toString())
                 .redirectErrorStream(true)
                 .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).as(said).isZero();
-        assertThat(said).contains("loaded from " + folder.toRealPath()).doesNotContain("WARN");
+        assertThat(said).contains("loaded from " + directory.toRealPath()).doesNotContain("WARN");
     }
 
     static final class Loading {
         private Loading() {}
 
-        public static void main(String[] folder) throws IOException {
-            NativeLibrary.load(Path.of(folder[0]));
+        public static void main(String[] directory) throws IOException {
+            NativeLibrary.load(Path.of(directory[0]));
             Files.readAllLines(Path.of("/proc/self/maps")).stream()
                     .filter(line -> line.contains("rocksdbjni"))
                     .map(line -> "loaded from " + line.substring(line.indexOf('/')))
@@ -51,27 +51,27 @@ class NativeLibraryTest {
     }
 
     @Test
-    void whatAnEarlierStartHasUnpackedIsUsedAgain() throws IOException {
-        Path library = NativeLibrary.unpack(folder.resolve("native"));
+    void anExtractedLibraryIsReused() throws IOException {
+        Path library = NativeLibrary.unpack(directory.resolve("native"));
         Files.setLastModifiedTime(library, BEFORE);
 
-        assertThat(NativeLibrary.unpack(folder.resolve("native"))).isEqualTo(library);
+        assertThat(NativeLibrary.unpack(directory.resolve("native"))).isEqualTo(library);
 
         assertThat(Files.getLastModifiedTime(library)).isEqualTo(BEFORE);
     }
 
     @Test
-    void whatIsDamagedIsUnpackedAgain() throws IOException {
-        Files.createFile(folder.resolve("left by another build"));
-        Path library = NativeLibrary.unpack(folder);
+    void aDamagedLibraryIsExtractedAgain() throws IOException {
+        Files.createFile(directory.resolve("left by another build"));
+        Path library = NativeLibrary.unpack(directory);
         byte[] whole = Files.readAllBytes(library);
         byte[] damaged = whole.clone();
         damaged[damaged.length / 2]++;
         Files.write(library, damaged);
 
-        NativeLibrary.unpack(folder);
+        NativeLibrary.unpack(directory);
 
         assertThat(Files.readAllBytes(library)).isEqualTo(whole);
-        assertThat(folder).isDirectoryNotContaining(file -> !file.equals(library));
+        assertThat(directory).isDirectoryNotContaining(file -> !file.equals(library));
     }
 }

@@ -31,11 +31,11 @@ class RocksStoreTest {
     private static final StorageOptions SMALL = new StorageOptions(1 << 20, 1 << 17, 2);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void rowsOfTheLogAndOthersAreWrittenReadAndDeletedInOneBatch() {
-        try (RocksStore store = open(folder)) {
+        try (RocksStore store = open(directory)) {
             write(store, image -> {
                 image.put(bytes("a1"), bytes("one"));
                 image.put(bytes("r1"), bytes("two"));
@@ -56,18 +56,18 @@ class RocksStoreTest {
             assertThat(keys(store, "a", "r")).containsExactly("a1");
             assertThat(keys(store, "r", "s")).containsExactly("r2", "r3");
             assertThat(keys(store, "s", "t")).isEmpty();
-            assertThat(store.figures().estimatedRows()).isPositive();
+            assertThat(store.stats().estimatedRows()).isPositive();
         }
     }
 
     @Test
     void aThreadThatMustNotWaitForTheDiskReadsOnlyWhatIsInMemory() {
-        try (RocksStore store = open(folder)) {
+        try (RocksStore store = open(directory)) {
             write(store, image -> image.put(bytes("a1"), bytes("one")));
             assertThat(MemoryOnly.<String>read(() -> get(store, "a1"))).isEqualTo("one");
             store.flush();
         }
-        try (RocksStore store = open(folder);
+        try (RocksStore store = open(directory);
                 OrderedReader snapshot = store.snapshot()) {
             assertThatThrownBy(() -> MemoryOnly.read(() -> get(store, "a1"))).isInstanceOf(NotInMemoryException.class);
             assertThatThrownBy(() -> MemoryOnly.read(() -> snapshot.get(bytes("a1"))))
@@ -83,7 +83,7 @@ class RocksStoreTest {
 
     @Test
     void equalRowsAreEqualImagesWhereverTheyAreKept() {
-        WriteImage image = new WriteImage();
+        WriteBatchBuffer image = new WriteBatchBuffer();
         image.put(bytes("r1"), bytes("v"));
         int checksum = image.checksum();
 
@@ -94,7 +94,7 @@ class RocksStoreTest {
 
     @Test
     void aBatchMayHoldManyRowsOfTheLogBetweenOthers() {
-        try (RocksStore store = open(folder)) {
+        try (RocksStore store = open(directory)) {
             write(store, image -> {
                 for (int i = 0; i < 1_000; i++) {
                     image.put(bytes("a" + i), bytes("of a " + i));
@@ -112,7 +112,7 @@ class RocksStoreTest {
 
     @Test
     void anIntervalFromOtherRowsIntoTheLogIsRefused() {
-        try (RocksStore store = open(folder)) {
+        try (RocksStore store = open(directory)) {
             for (String[] interval : new String[][] {{"a", "r1"}, {"r1", "t"}, {"q", "s"}, {"", "z"}}) {
                 assertThatThrownBy(() -> keys(store, interval[0], interval[1]))
                         .isInstanceOf(IllegalArgumentException.class)
@@ -124,11 +124,11 @@ class RocksStoreTest {
     /** Without a write-ahead log or atomic flush, each family would come back at its own last flush. */
     @Test
     void afterACrashBothFamiliesHoldTheSameBatches() throws Exception {
-        Path crashed = folder.resolve("crashed");
-        Path running = folder.resolve("running");
+        Path crashed = directory.resolve("crashed");
+        Path running = directory.resolve("running");
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
                 ColumnFamilies families = ColumnFamilies.open(running, options)) {
-            WriteImage image = new WriteImage();
+            WriteBatchBuffer image = new WriteBatchBuffer();
             for (int i = 1; i <= 2_000; i++) {
                 image.clear();
                 image.put(bytes("a"), ByteBuffer.allocate(400).putInt(i).array());
@@ -152,10 +152,10 @@ class RocksStoreTest {
     @Test
     void filesOfTheLogGoDownTheLevelsWithoutBeingWrittenAgain() throws Exception {
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
-                ColumnFamilies families = ColumnFamilies.open(folder, options)) {
+                ColumnFamilies families = ColumnFamilies.open(directory, options)) {
             ColumnFamilyHandle log = families.of(numbered(0));
             for (int i = 1; i < 100_000 && !reachedALowerLevel(families.db(), log); i++) {
-                WriteImage image = new WriteImage();
+                WriteBatchBuffer image = new WriteBatchBuffer();
                 image.put(bytes("a" + i % 100), new byte[100]);
                 for (int row = 0; row < 20; row++) {
                     image.put(numbered(20 * i + row), new byte[300]);
@@ -163,17 +163,17 @@ class RocksStoreTest {
                 write(families, image);
             }
 
-            Map<String, String> figures = families.db().getMapProperty(log, "rocksdb.cfstats");
+            Map<String, String> metrics = families.db().getMapProperty(log, "rocksdb.cfstats");
             assertThat(reachedALowerLevel(families.db(), log)).isTrue();
-            assertThat(figures.get("compaction.Sum.WriteGB")).isEqualTo(figures.get("compaction.L0.WriteGB"));
+            assertThat(metrics.get("compaction.Sum.WriteGB")).isEqualTo(metrics.get("compaction.L0.WriteGB"));
         }
     }
 
     @Test
-    void aDatabaseOfOneFamilyIsBroughtOver() throws Exception {
+    void aDatabaseWithOneFamilyIsMigrated() throws Exception {
         int rows = 3_000;
         try (Options options = new Options().setCreateIfMissing(true);
-                RocksDB old = RocksDB.open(options, folder.toString())) {
+                RocksDB old = RocksDB.open(options, directory.toString())) {
             old.put(bytes("a"), bytes("before"));
             for (int i = 0; i < rows; i++) {
                 old.put(numbered(i), bytes("value " + "x".repeat(1_000)));
@@ -182,36 +182,36 @@ class RocksStoreTest {
         }
 
         for (int opened = 0; opened < 2; opened++) {
-            try (RocksStore store = open(folder)) {
+            try (RocksStore store = open(directory)) {
                 assertThat(get(store, "a")).isEqualTo("before");
                 assertThat(get(store, "s")).isEqualTo("behind");
                 assertThat(keys(store, "r", "s")).hasSize(rows);
             }
         }
-        assertThat(othersIn(folder)).isEqualTo(2);
+        assertThat(othersIn(directory)).isEqualTo(2);
     }
 
     @Test
-    void bringingOverBeginsAgainAfterACrashOnTheWay() throws Exception {
+    void theMigrationRestartsAfterACrash() throws Exception {
         try (Options options = new Options().setCreateIfMissing(true);
-                RocksDB old = RocksDB.open(options, folder.toString())) {
+                RocksDB old = RocksDB.open(options, directory.toString())) {
             old.put(numbered(1), bytes("one"));
             old.put(numbered(2), bytes("two"));
         }
-        try (RocksStore store = open(folder)) {
+        try (RocksStore store = open(directory)) {
             assertThat(keys(store, "r", "s")).hasSize(2);
         }
         // The state after the copies have reached the disk, but the deletion has not.
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
-                ColumnFamilies families = ColumnFamilies.open(folder, options)) {
+                ColumnFamilies families = ColumnFamilies.open(directory, options)) {
             families.db().put(numbered(1), bytes("one"));
             families.db().put(numbered(2), bytes("two"));
         }
 
-        try (RocksStore store = open(folder)) {
+        try (RocksStore store = open(directory)) {
             assertThat(keys(store, "r", "s")).hasSize(2);
         }
-        assertThat(othersIn(folder)).isZero();
+        assertThat(othersIn(directory)).isZero();
     }
 
     private static boolean reachedALowerLevel(RocksDB db, ColumnFamilyHandle family) throws RocksDBException {
@@ -220,7 +220,7 @@ class RocksStoreTest {
                 .anyMatch(file -> file.level() > 0 && new String(file.columnFamilyName(), UTF_8).equals(name));
     }
 
-    private static void write(ColumnFamilies families, WriteImage image) throws RocksDBException {
+    private static void write(ColumnFamilies families, WriteBatchBuffer image) throws RocksDBException {
         try (WriteOptions writes = new WriteOptions().setDisableWAL(true);
                 WriteBatch batch = new WriteBatch(image.toByteArray(families.logFamily()))) {
             families.db().write(writes, batch);
@@ -228,9 +228,9 @@ class RocksStoreTest {
     }
 
     /** The number of rows in the default family. */
-    private static int othersIn(Path folder) throws RocksDBException {
+    private static int othersIn(Path directory) throws RocksDBException {
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
-                ColumnFamilies families = ColumnFamilies.open(folder, options);
+                ColumnFamilies families = ColumnFamilies.open(directory, options);
                 ReadOptions reads = new ReadOptions();
                 RocksIterator found = families.db().newIterator(reads)) {
             int count = 0;
@@ -250,14 +250,14 @@ class RocksStoreTest {
         }
     }
 
-    private static RocksStore open(Path folder) {
-        return RocksStore.open(folder, SMALL, problem -> {
+    private static RocksStore open(Path directory) {
+        return RocksStore.open(directory, SMALL, problem -> {
             throw new AssertionError(problem);
         });
     }
 
-    private static void write(RocksStore store, Consumer<WriteImage> rows) {
-        WriteImage image = new WriteImage();
+    private static void write(RocksStore store, Consumer<WriteBatchBuffer> rows) {
+        WriteBatchBuffer image = new WriteBatchBuffer();
         rows.accept(image);
         store.write(image);
     }

@@ -32,13 +32,13 @@ class RowCacheTest {
     }
 
     @Test
-    void whatTheSourceHasNotIsAskedForAgain() {
+    void aMissingRowIsNotCached() {
         assertThat(get(1, key -> null)).isNull();
         assertThat(load(1)).isEqualTo("loaded 1");
     }
 
     @Test
-    void putAndTakenAwayShow() {
+    void putsAndRemovalsAreVisible() {
         load(1);
         put(1, "new");
         assertThat(load(1)).isEqualTo("new");
@@ -57,7 +57,7 @@ class RowCacheTest {
     }
 
     @Test
-    void aCacheOfNothingAlwaysAsks() {
+    void aCacheOfZeroBytesAlwaysLoads() {
         RowCache none = new RowCache(0);
         none.put(key(1), new byte[0], 0);
         assertThat(none.get(key(1), key -> new byte[] {1})).containsExactly(1);
@@ -112,7 +112,7 @@ class RowCacheTest {
     }
 
     @Test
-    void nobodyWaitsForOneWhoLoads() throws InterruptedException {
+    void aSlowLoadBlocksNoOtherReader() throws InterruptedException {
         CountDownLatch loading = new CountDownLatch(1);
         CountDownLatch diskHangs = new CountDownLatch(1);
         Thread reader = new Thread(() -> get(1, key -> {

@@ -21,7 +21,7 @@ import dev.store.raft.keyspace.rows.RowWriter;
 import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.OrderedReader;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Compact;
@@ -48,7 +48,7 @@ final class BatchApplier {
     private final SessionTable sessions;
     private final AccessState access;
     private final AccessCheck accessCheck;
-    private final WriteImage image;
+    private final WriteBatchBuffer image;
     /** One buffer that is reused for all rows of the entry. */
     private final RowWriter row = new RowWriter(512);
 
@@ -81,7 +81,7 @@ final class BatchApplier {
      * @param newest the latest records, as the reader sees them
      */
     BatchApplier(
-            MetaState before, Stamp stamp, OrderedReader reader, RecordSource newest, Tables tables, WriteImage image) {
+            MetaState before, Stamp stamp, OrderedReader reader, RecordSource newest, Tables tables, WriteBatchBuffer image) {
         this.reader = reader;
         this.leases = tables.leases;
         this.sessions = tables.sessions;

@@ -7,7 +7,7 @@ import dev.store.raft.access.Owner;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.lease.LeaseState;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.CheckpointLeases;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -30,12 +30,12 @@ final class LeaseCommands {
 
     private final BatchApplier batch;
     private final LeaseTable leases;
-    private final WriteImage image;
+    private final WriteBatchBuffer image;
     private final Set<Long> changed = new TreeSet<>();
     private final Set<Long> removed = new TreeSet<>();
     private int epochsGiven;
 
-    LeaseCommands(BatchApplier batch, LeaseTable leases, WriteImage image) {
+    LeaseCommands(BatchApplier batch, LeaseTable leases, WriteBatchBuffer image) {
         this.batch = batch;
         this.leases = leases;
         this.image = image;

@@ -10,7 +10,7 @@ import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -70,12 +70,12 @@ final class LeaseTable {
         return size;
     }
 
-    void put(LeaseState lease, WriteImage image) {
+    void put(LeaseState lease, WriteBatchBuffer image) {
         size += leases.put(lease.id(), lease) == null ? 1 : 0;
         image.put(Rows.lease(lease.id()), encode(lease));
     }
 
-    void remove(long leaseId, WriteImage image) {
+    void remove(long leaseId, WriteBatchBuffer image) {
         size -= leases.remove(leaseId) == null ? 0 : 1;
         image.delete(Rows.lease(leaseId));
     }

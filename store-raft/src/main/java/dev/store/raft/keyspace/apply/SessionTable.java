@@ -12,7 +12,7 @@ import dev.store.raft.keyspace.rows.RowWriter;
 import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.CommandResult;
 import java.util.Comparator;
 import java.util.Map;
@@ -142,7 +142,7 @@ final class SessionTable {
      *
      * @param hashesMessages whether error texts are included in the state hash, see {@link dev.store.raft.keyspace.FeatureLevel}
      */
-    void keep(OperationClaim claim, CommandResult response, long clockMs, WriteImage image, boolean hashesMessages) {
+    void keep(OperationClaim claim, CommandResult response, long clockMs, WriteBatchBuffer image, boolean hashesMessages) {
         OperationId operation = claim.operation();
         long client = operation.getClientId();
         Session before = sessions.getOrDefault(client, new Session(client, 1, 0, 0, null));
@@ -172,7 +172,7 @@ final class SessionTable {
     }
 
     /** Finishes a batch: writes the sessions that changed, and deletes the expired ones. */
-    void endBatch(long clockMs, WriteImage image) {
+    void endBatch(long clockMs, WriteBatchBuffer image) {
         for (long client : changedOfBatch) {
             Session session = java.util.Objects.requireNonNull(sessions.get(client));
             RowWriter row = new RowWriter(24)
@@ -199,12 +199,12 @@ final class SessionTable {
      * Writes the error texts after the batch's rows were hashed. Versions may then word an error differently, and a
      * retry still gets the same result as the first attempt.
      */
-    void writeErrorMessages(WriteImage image) {
+    void writeErrorMessages(WriteBatchBuffer image) {
         errorsOfBatch.forEach((row, response) -> image.put(row.toByteArray(), response));
         errorsOfBatch.clear();
     }
 
-    private void discard(long client, long sequence, WriteImage image) {
+    private void discard(long client, long sequence, WriteBatchBuffer image) {
         byte[] row = Rows.result(client, sequence);
         resultsOfBatch.remove(ByteString.copyFrom(row));
         errorsOfBatch.remove(ByteString.copyFrom(row));

@@ -3,7 +3,7 @@ package dev.store.raft.keyspace.apply;
 import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,14 +13,14 @@ import java.util.TreeSet;
 /** Tracks which keys are attached to which lease, including the unwritten changes of the current entry. */
 final class StagedAttachments {
     private final OrderedReader reader;
-    private final WriteImage image;
+    private final WriteBatchBuffer image;
     /**
      * The keys that this entry attached to each lease. Detached keys are not tracked, because one deletion may detach
      * very many. The record of a key says which lease it is really on.
      */
     private final Map<Long, TreeSet<ByteString>> staged = new TreeMap<>();
 
-    StagedAttachments(OrderedReader reader, WriteImage image) {
+    StagedAttachments(OrderedReader reader, WriteBatchBuffer image) {
         this.reader = reader;
         this.image = image;
     }

@@ -21,7 +21,7 @@ import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.OrderedStore;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LogBatch;
@@ -52,7 +52,7 @@ public final class StoredKeyspace implements Keyspace {
     private final PhysicalCompactor compactor;
     private final RecentHashes hashes;
     private final KeyCountTracker counted;
-    private final WriteImage image = new WriteImage();
+    private final WriteBatchBuffer image = new WriteBatchBuffer();
     /** The state that is visible to readers. The apply thread updates it after the storage write. */
     private volatile MetaState published;
     /** Updated before {@link #published}. */
@@ -126,7 +126,7 @@ public final class StoredKeyspace implements Keyspace {
     public static StoredKeyspace open(OrderedStore store, Observers observers, long cacheBytes) {
         byte[] format = store.latest().get(Rows.META_FORMAT);
         if (format == null) {
-            WriteImage first = new WriteImage();
+            WriteBatchBuffer first = new WriteBatchBuffer();
             first.put(Rows.META_FORMAT, new byte[] {FeatureLevel.FIRST});
             store.write(first);
         } else if (format[0] > FeatureLevel.NEWEST) {
@@ -340,7 +340,7 @@ public final class StoredKeyspace implements Keyspace {
 
     @Override
     public KeyspaceStats stats() {
-        OrderedStore.Figures metrics = store.figures();
+        OrderedStore.Stats metrics = store.stats();
         MetaState state = published;
         return new KeyspaceStats(
                 metrics.diskBytes(),

@@ -8,7 +8,7 @@ import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.OrderedStore;
 import dev.store.raft.storage.RowCursor;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -142,7 +142,7 @@ public final class PhysicalCompactor {
 
     /** Removes the rows that became unreadable when the compaction revision moved from {@code from} to {@code to}. */
     private void pass(long from, long to) {
-        WriteImage image = new WriteImage();
+        WriteBatchBuffer image = new WriteBatchBuffer();
         long reached = from;
         deletions = 0;
         try (OrderedReader reader = store.snapshot();
@@ -166,7 +166,7 @@ public final class PhysicalCompactor {
         }
     }
 
-    private void remove(WriteImage image, OrderedReader reader, RowCursor rows, long from, long to) {
+    private void remove(WriteBatchBuffer image, OrderedReader reader, RowCursor rows, long from, long to) {
         long revision = Rows.revisionOf(rows.key());
         ByteString key = Rows.keyOfRevision(rows.key());
         LoggedChange change = LoggedChange.decode(rows.value());
@@ -200,7 +200,7 @@ public final class PhysicalCompactor {
         return deleted == null ? 0 : (long) share * deleted.length;
     }
 
-    private void write(WriteImage image, long progress) {
+    private void write(WriteBatchBuffer image, long progress) {
         byte[] row = new byte[8];
         Rows.putLong(row, 0, progress);
         image.put(Rows.META_PHYSICAL, row);
@@ -210,7 +210,7 @@ public final class PhysicalCompactor {
     }
 
     private void reclaim(long to) {
-        if (removedBytes >= RECLAIM_BYTES && removedBytes >= store.figures().diskBytes() / RECLAIM_SHARE) {
+        if (removedBytes >= RECLAIM_BYTES && removedBytes >= store.stats().diskBytes() / RECLAIM_SHARE) {
             if (deletedBytes >= RECLAIM_BYTES) {
                 store.reclaim(Rows.table('c'), Rows.table('d'));
             }

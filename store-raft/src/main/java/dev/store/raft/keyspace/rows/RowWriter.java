@@ -2,7 +2,7 @@ package dev.store.raft.keyspace.rows;
 
 import com.google.protobuf.ByteString;
 import dev.store.raft.storage.RowCache;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -54,7 +54,7 @@ public final class RowWriter {
     }
 
     /** Adds the encoded value to a write batch under a key, and resets the buffer for the next value. */
-    public void put(WriteImage image, byte[] key) {
+    public void put(WriteBatchBuffer image, byte[] key) {
         image.put(key, bytes, size);
         size = 0;
     }

@@ -469,7 +469,7 @@ class StoredKeyspaceTest {
 
     @Test
     void aNewerDataFormatIsRefused() {
-        dev.store.raft.storage.WriteImage image = new dev.store.raft.storage.WriteImage();
+        dev.store.raft.storage.WriteBatchBuffer image = new dev.store.raft.storage.WriteBatchBuffer();
         image.put(Rows.META_FORMAT, new byte[] {9});
         store.write(image);
 

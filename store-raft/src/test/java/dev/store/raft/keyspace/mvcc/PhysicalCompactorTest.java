@@ -11,7 +11,7 @@ import dev.store.raft.keyspace.TestKeyspace;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.OrderedStore;
-import dev.store.raft.storage.WriteImage;
+import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.Command;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -72,7 +72,7 @@ class PhysicalCompactorTest {
     /** A store that keeps a copy of its state after each write. */
     private record Watched(MemoryStore store, List<MemoryStore> states) implements OrderedStore {
         @Override
-        public void write(WriteImage image) {
+        public void write(WriteBatchBuffer image) {
             assertThat(image.count()).isLessThan(1_100);
             store.write(image);
             states.add(store.copy());
@@ -104,8 +104,8 @@ class PhysicalCompactorTest {
         }
 
         @Override
-        public Figures figures() {
-            return store.figures();
+        public Stats stats() {
+            return store.stats();
         }
 
         @Override

@@ -21,7 +21,7 @@ import java.util.zip.Inflater;
  * <p>A very large batch is kept in several compressed pieces. A deletion of half a million keys writes each key three
  * times, and would otherwise fill the heap.
  */
-public final class WriteImage {
+public final class WriteBatchBuffer {
     private static final int HEADER_BYTES = 12;
     private static final int COUNT_OFFSET = 8;
     private static final byte TAG_DELETE = 0;
@@ -29,7 +29,7 @@ public final class WriteImage {
     private static final byte TAG_DELETE_IN_FAMILY = 4;
     private static final byte TAG_PUT_IN_FAMILY = 5;
     /** The highest column family id that is a one-byte varint. */
-    private static final int MOST_FAMILY = 0x7f;
+    private static final int MAX_FAMILY_ID = 0x7f;
 
     /** A piece that reaches this size is compressed, and a new piece begins. */
     static final int PIECE_BYTES = 8 << 20;
@@ -177,8 +177,8 @@ public final class WriteImage {
      * @param logFamily the id of the column family of the {@linkplain OrderedStore#LOG revision log}
      */
     public byte[] toByteArray(int logFamily) {
-        if (logFamily < 0 || logFamily > MOST_FAMILY) {
-            throw new IllegalArgumentException("column family: " + logFamily + " (expected: 0 to " + MOST_FAMILY + ")");
+        if (logFamily < 0 || logFamily > MAX_FAMILY_ID) {
+            throw new IllegalArgumentException("column family: " + logFamily + " (expected: 0 to " + MAX_FAMILY_ID + ")");
         }
         if (!isOnePiece()) {
             throw new IllegalStateException("image: " + (before.size() + 1) + " pieces (expected: one)");
@@ -208,7 +208,7 @@ public final class WriteImage {
     /**
      * Passes each write to a visitor, in order, and frees each piece once it is visited. The batch is empty afterwards.
      */
-    public void handOver(Visitor visitor) {
+    public void drainTo(Visitor visitor) {
         for (Piece piece = before.pollFirst(); piece != null; piece = before.pollFirst()) {
             visit(piece.image(), piece.count, visitor);
         }
