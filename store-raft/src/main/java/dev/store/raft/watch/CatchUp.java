@@ -72,8 +72,8 @@ final class CatchUp {
     }
 
     private void readSnapshot(HubWatcher watcher) {
-        SnapshotReading reading = watcher.reading;
-        SnapshotReading.Page page;
+        SnapshotCursor reading = watcher.reading;
+        SnapshotCursor.Page page;
         try (KeyspaceView view = source.view()) {
             if (reading.revision() < 0) {
                 reading.begin(view);
@@ -92,12 +92,12 @@ final class CatchUp {
 
     private void readChanges(HubWatcher watcher) {
         long from = watcher.next();
-        List<SharedRevision> remembered =
+        List<SharedRevision> fromRing =
                 watcher.begunUpTo == null ? recent.from(from, options.bufferRevisions() / 2 + 1) : null;
-        if (remembered == null) {
+        if (fromRing == null) {
             readHistory(watcher, from);
         } else {
-            takeRemembered(watcher, from, remembered);
+            readRing(watcher, from, fromRing);
         }
         if (watcher.begunUpTo == null && recent.reaches(watcher.next())) {
             arrived(watcher);
@@ -107,11 +107,11 @@ final class CatchUp {
     }
 
     /** Fills the watcher's buffer from the ring of recent revisions. */
-    private void takeRemembered(HubWatcher watcher, long from, List<SharedRevision> remembered) {
+    private void readRing(HubWatcher watcher, long from, List<SharedRevision> fromRing) {
         List<Delivery> found = new ArrayList<>();
         long through = from - 1;
         int bytes = 0;
-        for (SharedRevision revision : remembered) {
+        for (SharedRevision revision : fromRing) {
             Delivery delivery = revision.matching(watcher.interest());
             if (delivery != null) {
                 if (!found.isEmpty() && bytes + delivery.bytes() > options.pageBytes()) {

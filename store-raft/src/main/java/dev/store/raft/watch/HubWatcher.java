@@ -51,7 +51,7 @@ final class HubWatcher implements Watcher {
     long lastOfferNanos;
 
     // Used only by the fill in flight, of which there is at most one.
-    final SnapshotReading reading = new SnapshotReading();
+    final SnapshotCursor reading = new SnapshotCursor();
     int failedReads;
     /** The key up to which the revision at {@link #next} is already buffered; null if none of it is. */
     @Nullable
@@ -217,7 +217,7 @@ final class HubWatcher implements Watcher {
      * Responds to a progress request. Returns false if the revision that was visible at the request has not been
      * dispatched yet.
      */
-    synchronized boolean answerProgress(long dispatchedRevision) {
+    synchronized boolean responseProgress(long dispatchedRevision) {
         if (phase != Phase.ENDED && progressTarget > dispatchedRevision) {
             return false;
         }

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * change thus grows with the number of matching watchers, not with the total number. Used only by the dispatcher.
  */
 final class InterestIndex {
-    private final Map<Interest, Topic> topics = new HashMap<>();
-    private final Map<ByteString, List<Topic>> byKey = new HashMap<>();
-    private final IntervalTree<List<Topic>> byRange = new IntervalTree<>();
-    private final Map<KeyRange, List<Topic>> rangeTopics = new HashMap<>();
+    private final Map<Interest, WatcherGroup> topics = new HashMap<>();
+    private final Map<ByteString, List<WatcherGroup>> byKey = new HashMap<>();
+    private final IntervalTree<List<WatcherGroup>> byRange = new IntervalTree<>();
+    private final Map<KeyRange, List<WatcherGroup>> rangeTopics = new HashMap<>();
 
     void add(HubWatcher watcher) {
-        Topic topic = topics.get(watcher.interest());
+        WatcherGroup topic = topics.get(watcher.interest());
         if (topic == null) {
-            topic = new Topic(watcher.interest());
+            topic = new WatcherGroup(watcher.interest());
             topics.put(watcher.interest(), topic);
             list(topic);
         }
@@ -30,7 +30,7 @@ final class InterestIndex {
 
     /** Removes a watcher that was added. */
     void remove(HubWatcher watcher) {
-        Topic topic = topics.get(watcher.interest());
+        WatcherGroup topic = topics.get(watcher.interest());
         if (topic == null) {
             throw new IllegalStateException("watcher: removed but never added");
         }
@@ -44,15 +44,15 @@ final class InterestIndex {
     /** All watchers. */
     List<HubWatcher> watchers() {
         List<HubWatcher> all = new ArrayList<>();
-        for (Topic topic : topics.values()) {
+        for (WatcherGroup topic : topics.values()) {
             all.addAll(topic.members());
         }
         return all;
     }
 
     /** Adds each event of a revision to the topics that match it, and returns those topics. */
-    List<Topic> gather(SharedRevision revision) {
-        List<Topic> touched = new ArrayList<>();
+    List<WatcherGroup> gather(SharedRevision revision) {
+        List<WatcherGroup> touched = new ArrayList<>();
         if (topics.isEmpty()) {
             return touched;
         }
@@ -60,30 +60,30 @@ final class InterestIndex {
             ByteString key = event.event().scopedKey();
             gatherInto(byKey.get(key), event, touched);
             if (byRange.size() > 0) {
-                byRange.holding(key.toByteArray(), listed -> gatherInto(listed, event, touched));
+                byRange.forEachContaining(key.toByteArray(), listed -> gatherInto(listed, event, touched));
             }
         }
         return touched;
     }
 
-    private static void gatherInto(@Nullable List<Topic> listed, SharedEvent event, List<Topic> touched) {
+    private static void gatherInto(@Nullable List<WatcherGroup> listed, SharedEvent event, List<WatcherGroup> touched) {
         if (listed == null) {
             return;
         }
-        for (Topic topic : listed) {
+        for (WatcherGroup topic : listed) {
             if (topic.gather(event)) {
                 touched.add(topic);
             }
         }
     }
 
-    private void list(Topic topic) {
+    private void list(WatcherGroup topic) {
         KeyRange range = topic.interest().range();
         if (range.isSingle()) {
             byKey.computeIfAbsent(range.start(), key -> new ArrayList<>(1)).add(topic);
             return;
         }
-        List<Topic> listed = rangeTopics.get(range);
+        List<WatcherGroup> listed = rangeTopics.get(range);
         if (listed == null) {
             listed = new ArrayList<>(1);
             rangeTopics.put(range, listed);
@@ -92,16 +92,16 @@ final class InterestIndex {
         listed.add(topic);
     }
 
-    private void unlist(Topic topic) {
+    private void unlist(WatcherGroup topic) {
         KeyRange range = topic.interest().range();
         if (range.isSingle()) {
-            List<Topic> listed = byKey.get(range.start());
+            List<WatcherGroup> listed = byKey.get(range.start());
             if (listed != null && listed.remove(topic) && listed.isEmpty()) {
                 byKey.remove(range.start());
             }
             return;
         }
-        List<Topic> listed = rangeTopics.get(range);
+        List<WatcherGroup> listed = rangeTopics.get(range);
         if (listed != null && listed.remove(topic) && listed.isEmpty()) {
             rangeTopics.remove(range);
             byRange.remove(range);

@@ -34,7 +34,7 @@ final class IntervalTree<V> {
     }
 
     /** Passes the value of each range that contains the key to the consumer. */
-    void holding(byte[] key, Consumer<V> found) {
+    void forEachContaining(byte[] key, Consumer<V> found) {
         collect(root, key, found);
     }
 

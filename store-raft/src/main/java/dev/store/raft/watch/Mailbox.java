@@ -38,7 +38,7 @@ final class Mailbox {
      * Queues a message without waking the executor. It runs at the next {@link #post} or {@link #wake}, before any
      * later message.
      */
-    void leave(Runnable message) {
+    void enqueue(Runnable message) {
         messages.add(message);
     }
 

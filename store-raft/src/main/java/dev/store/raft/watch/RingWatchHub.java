@@ -46,7 +46,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     private final AtomicLong fellBehind = new AtomicLong();
 
     // Used only by the dispatcher, except that other threads read the dispatched revision.
-    private final ProgressTimes progressTimes;
+    private final ProgressScheduler progressTimes;
     private final List<HubWatcher> progressWaiting = new ArrayList<>();
     private final List<HubWatcher> toWake = new ArrayList<>();
     private InterestIndex index = new InterestIndex();
@@ -69,7 +69,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         this.recent = new RecentRevisions(options.ringBytes(), dispatched);
         this.catchUp = new CatchUp(source, options, threads, recent, new ReaderSide());
         this.progressTimes =
-                new ProgressTimes(threads.nanoClock(), threads.timer(), () -> mailbox.post(this::sendIdleProgress));
+                new ProgressScheduler(threads.nanoClock(), threads.timer(), () -> mailbox.post(this::sendIdleProgress));
     }
 
     /** Creates a hub with its own threads, which stop when it is closed. */
@@ -149,7 +149,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
             skip(currentRevision);
             return;
         }
-        mailbox.leave(() -> {
+        mailbox.enqueue(() -> {
             queuedBytes.addAndGet(-size);
             applied(revisions, currentRevision);
         });
@@ -170,13 +170,13 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         if (skipTo.getAndSet(revision) == 0) {
             mailbox.post(() -> {
                 jump(skipTo.getAndSet(0));
-                answerProgress();
+                responseProgress();
             });
         }
     }
 
     @Override
-    public WatchFigures figures() {
+    public WatchStats stats() {
         int synced = 0;
         int behind = 0;
         long maxLag = 0;
@@ -192,7 +192,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
                 maxLag = Math.max(maxLag, reached - watcher.next() + 1);
             }
         }
-        return new WatchFigures(
+        return new WatchStats(
                 size(), synced, behind, fellBehind.get(), reached, maxLag, recent.bytes(), recent.size(), buffered);
     }
 
@@ -201,7 +201,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         if (closed.compareAndSet(false, true)) {
             mailbox.post(() -> {
                 for (HubWatcher watcher : List.copyOf(all)) {
-                    end(watcher, ErrorCode.NOT_READY, "this member is stopping", 0);
+                    cancelWatcher(watcher, ErrorCode.NOT_READY, "this member is stopping", 0);
                 }
                 onClosed.run();
             });
@@ -227,14 +227,14 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
             LOG.error("cannot dispatch revision {}; all watchers continue from the history", dispatched + 1, e);
             jump(currentRevision);
         }
-        answerProgress();
+        responseProgress();
     }
 
     private void dispatch(SharedRevision revision) {
         started = true;
         long now = progressTimes.now();
         recent.add(revision);
-        for (Topic topic : index.gather(revision)) {
+        for (WatcherGroup topic : index.gather(revision)) {
             Delivery delivery = topic.deliver(revision.revision());
             List<HubWatcher> members = topic.members();
             for (int i = members.size() - 1; i >= 0; i--) {
@@ -279,7 +279,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         watcher.lastOfferNanos = progressTimes.now();
         progressTimes.add(watcher);
         if (closed.get()) {
-            end(watcher, ErrorCode.NOT_READY, "this member is stopping", 0);
+            cancelWatcher(watcher, ErrorCode.NOT_READY, "this member is stopping", 0);
         } else if (watcher.spec().snapshot()) {
             catchUp.submit(watcher);
         } else {
@@ -293,7 +293,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     private void join(HubWatcher watcher) {
         long next = watcher.next();
         boolean near = recent.reaches(next) && dispatched - next < options.joinRevisions();
-        if (near && watcher.goLive(remembered(watcher.interest(), next), dispatched)) {
+        if (near && watcher.goLive(deliveriesFromRing(watcher.interest(), next), dispatched)) {
             index.add(watcher);
         } else if (watcher.endFill()) {
             catchUp.submit(watcher);
@@ -301,7 +301,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         wakeLater(watcher);
     }
 
-    private List<Delivery> remembered(Interest interest, long from) {
+    private List<Delivery> deliveriesFromRing(Interest interest, long from) {
         List<Delivery> found = new ArrayList<>();
         List<SharedRevision> revisions = recent.from(from, options.joinRevisions());
         if (revisions != null) {
@@ -315,14 +315,14 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         return found;
     }
 
-    private void end(HubWatcher watcher, ErrorCode code, String message, long compactRevision) {
+    private void cancelWatcher(HubWatcher watcher, ErrorCode code, String message, long compactRevision) {
         if (watcher.cancel(dispatched, code, message, compactRevision)) {
             wakeLater(watcher);
         }
-        forget(watcher);
+        remove(watcher);
     }
 
-    private void forget(HubWatcher watcher) {
+    private void remove(HubWatcher watcher) {
         if (watcher.topicSlot >= 0) {
             index.remove(watcher);
         }
@@ -334,17 +334,17 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     }
 
     private void askProgress(HubWatcher watcher) {
-        if (watcher.answerProgress(dispatched)) {
+        if (watcher.responseProgress(dispatched)) {
             wakeLater(watcher);
         } else {
             progressWaiting.add(watcher);
         }
     }
 
-    private void answerProgress() {
+    private void responseProgress() {
         if (!progressWaiting.isEmpty()) {
             progressWaiting.removeIf(watcher -> {
-                boolean answered = watcher.answerProgress(dispatched);
+                boolean answered = watcher.responseProgress(dispatched);
                 if (answered) {
                     wakeLater(watcher);
                 }
@@ -406,7 +406,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
 
         @Override
         public void closed(HubWatcher watcher) {
-            mailbox.post(() -> forget(watcher));
+            mailbox.post(() -> remove(watcher));
         }
 
         @Override
@@ -424,7 +424,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
 
         @Override
         public void canceled(HubWatcher watcher, ErrorCode code, String message, long compactRevision) {
-            mailbox.post(() -> end(watcher, code, message, compactRevision));
+            mailbox.post(() -> cancelWatcher(watcher, code, message, compactRevision));
         }
     }
 }

@@ -15,7 +15,7 @@ public interface WatchHub extends AutoCloseable {
     int size();
 
     /** Returns the hub's current statistics. It visits every watcher. */
-    WatchFigures figures();
+    WatchStats stats();
 
     /** Cancels all watchers with {@code NOT_READY}. */
     @Override

@@ -6,9 +6,9 @@ import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
-import dev.store.raft.watch.WatchFigures;
 import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchSpec;
+import dev.store.raft.watch.WatchStats;
 import dev.store.raft.watch.Watcher;
 import java.time.Clock;
 import java.util.List;
@@ -83,7 +83,7 @@ final class TestDependencies {
         }
 
         @Override
-        public WatchFigures figures() {
+        public WatchStats stats() {
             throw new UnsupportedOperationException();
         }
 

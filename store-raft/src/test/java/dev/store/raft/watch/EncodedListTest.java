@@ -28,14 +28,14 @@ class EncodedListTest {
     }
 
     @Test
-    void isMadeOnceForAllWhoWriteItAsTheSameField() {
+    void isSerializedOnceForTheSameFieldNumber() {
         ByteString field = list.asField(WatchResponse.EVENTS_FIELD_NUMBER);
 
         assertThat(list.asField(WatchResponse.EVENTS_FIELD_NUMBER)).isSameAs(field);
     }
 
     @Test
-    void isAnotherFieldForWhoeverAsksForAnother() throws InvalidProtocolBufferException {
+    void isSerializedAgainForAnotherFieldNumber() throws InvalidProtocolBufferException {
         list.asField(WatchResponse.EVENTS_FIELD_NUMBER);
         KeyValue entry = small.getEntry();
         EncodedList entries = EncodedList.of(List.of(entry.toByteString()));
@@ -47,7 +47,7 @@ class EncodedListTest {
     }
 
     @Test
-    void thatIsEmptyTakesNoBytes() {
+    void anEmptyListTakesNoBytes() {
         assertThat(EncodedList.of(List.of()).asField(11)).isEmpty();
     }
 

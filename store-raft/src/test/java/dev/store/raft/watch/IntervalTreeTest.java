@@ -31,7 +31,7 @@ class IntervalTreeTest {
             }
             ByteString key = key(random);
             List<KeyRange> found = new ArrayList<>();
-            tree.holding(key.toByteArray(), found::add);
+            tree.forEachContaining(key.toByteArray(), found::add);
             assertThat(found)
                     .as("seed %d, step %d", seed, step)
                     .containsExactlyInAnyOrderElementsOf(

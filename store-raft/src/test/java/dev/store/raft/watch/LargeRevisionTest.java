@@ -48,7 +48,7 @@ class LargeRevisionTest implements WatchSource, AppliedListener {
 
         deleteKeys();
         threads.run();
-        long buffered = hub.figures().bufferedBytes();
+        long buffered = hub.stats().bufferedBytes();
         put("after");
 
         for (WatchConsumer consumer : List.of(parts, whole)) {

@@ -11,7 +11,7 @@ class RecentRevisionsTest {
     private final PlainKeyspace keyspace = new PlainKeyspace();
 
     @Test
-    void forgetsTheOldestPastItsBoundAndNeverTheNewest() {
+    void evictsTheOldestPastItsLimitAndNeverTheLatest() {
         RecentRevisions recent = new RecentRevisions(10_000, 0);
         for (int i = 1; i <= 1_500; i++) {
             recent.add(new SharedRevision(keyspace.put("a", "" + i)));
@@ -40,7 +40,7 @@ class RecentRevisionsTest {
     }
 
     @Test
-    void aHoleIsRefused() {
+    void aGapIsRefused() {
         RecentRevisions recent = new RecentRevisions(10_000, 0);
         keyspace.put("a", "1");
         SharedRevision second = new SharedRevision(keyspace.put("a", "2"));

@@ -41,14 +41,14 @@ class RingWatchHubTest extends HubTestBed {
     }
 
     @Test
-    void whatNobodyWatchesDoesNotWakeTheDispatcherAndIsThereForWhoOpensLater() {
+    void unwatchedChangesDoNotWakeTheDispatcherButReachLaterWatchers() {
         hub();
         threads.run();
         for (String value : List.of("1", "2", "3")) {
             announce(keyspace.put("a", value));
         }
         assertThat(threads.dispatcherTasks()).isZero();
-        assertThat(hub().figures().dispatchedRevision()).isEqualTo(3);
+        assertThat(hub().stats().dispatchedRevision()).isEqualTo(3);
 
         WatchConsumer late = open(spec().start(2).build());
 
@@ -57,7 +57,7 @@ class RingWatchHubTest extends HubTestBed {
     }
 
     @Test
-    void aWatchThatIsOpenedWhileAChangeIsAnnouncedHasTheDispatcherWokenForIt() {
+    void aWatchOpenedDuringAChangeWakesTheDispatcher() {
         hub();
         threads.run();
         RevisionEvents change = keyspace.put("a", "1");
@@ -84,7 +84,7 @@ class RingWatchHubTest extends HubTestBed {
     }
 
     @Test
-    void muchThatNobodyWatchesWakesTheDispatcherAllTheSame() {
+    void manyUnwatchedChangesStillWakeTheDispatcher() {
         hub();
         threads.run();
         String value = "x".repeat(60_000);
@@ -150,7 +150,7 @@ class RingWatchHubTest extends HubTestBed {
     }
 
     @Test
-    void deletionTellsRevisionTimeAndAuthor() {
+    void aDeleteEventHasRevisionTimeAndPrincipal() {
         WatchConsumer live = open(spec().build());
         apply(keyspace.put("a", "1"));
         apply(keyspace.delete("a"));
@@ -195,7 +195,7 @@ class RingWatchHubTest extends HubTestBed {
         assertThat(parts.batchSizes.size()).isGreaterThan(5);
         assertThat(parts.fragments).contains(true);
         assertThat(parts.fragments.get(parts.fragments.size() - 1)).isFalse();
-        assertThat(parts.said).isEqualTo(whole.said);
+        assertThat(parts.outputs).isEqualTo(whole.outputs);
     }
 
     @Test

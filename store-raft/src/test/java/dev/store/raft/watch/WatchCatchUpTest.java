@@ -42,7 +42,7 @@ class WatchCatchUpTest extends HubTestBed {
         assertThat(first.get(100)).isEqualTo("100:put k2=100");
         assertThat(old.read()).containsExactly("101:put a=live");
         assertThat(keyspace.reads()).isPositive();
-        assertThat(hub().figures().synced()).isEqualTo(1);
+        assertThat(hub().stats().synced()).isEqualTo(1);
     }
 
     @Test
@@ -99,7 +99,7 @@ class WatchCatchUpTest extends HubTestBed {
     }
 
     @Test
-    void watcherTooSlowForItsBufferIsToldOnceAndMissesNothing() {
+    void aSlowWatcherGetsOneLaggingNotificationAndMissesNothing() {
         WatchConsumer slow = open(spec().build());
         WatchConsumer fast = open(spec().build());
         for (int i = 1; i <= 100; i++) {
@@ -111,10 +111,10 @@ class WatchCatchUpTest extends HubTestBed {
         slow.read();
 
         assertThat(slow.revisions()).containsExactlyElementsOf(upTo(101));
-        assertThat(slow.said.stream().filter(line -> line.startsWith("lagging")))
+        assertThat(slow.outputs.stream().filter(line -> line.startsWith("lagging")))
                 .containsExactly("lagging 0");
-        assertThat(fast.said).noneMatch(line -> line.startsWith("lagging"));
-        assertThat(hub().figures().fellBehind()).isEqualTo(1);
+        assertThat(fast.outputs).noneMatch(line -> line.startsWith("lagging"));
+        assertThat(hub().stats().fellBehind()).isEqualTo(1);
     }
 
     @Test
@@ -124,9 +124,9 @@ class WatchCatchUpTest extends HubTestBed {
             apply(keyspace.put("a", "" + i));
         }
 
-        assertThat(hub().figures().bufferedBytes()).isLessThan(SMALL.bufferBytes());
+        assertThat(hub().stats().bufferedBytes()).isLessThan(SMALL.bufferBytes());
         assertThat(keyspace.reads()).isZero();
-        assertThat(hub().figures().maxLag()).isEqualTo(1_000);
+        assertThat(hub().stats().maxLag()).isEqualTo(1_000);
         stalled.read();
         assertThat(stalled.revisions()).containsExactlyElementsOf(upTo(1_000));
     }
@@ -210,7 +210,7 @@ class WatchCatchUpTest extends HubTestBed {
 
         assertThat(watcher.read()).hasSize(7);
         assertThat(watcher.revisions()).containsExactlyElementsOf(upTo(6));
-        assertThat(watcher.said).noneMatch(line -> line.startsWith("lagging"));
+        assertThat(watcher.outputs).noneMatch(line -> line.startsWith("lagging"));
     }
 
     @Test
@@ -227,7 +227,7 @@ class WatchCatchUpTest extends HubTestBed {
     }
 
     @Test
-    void aHoleInTheAnnouncedRevisionsIsReadFromHistory() {
+    void aGapInTheAppliedRevisionsIsReadFromHistory() {
         WatchConsumer watcher = open(spec().build());
         apply(keyspace.put("a", "1"));
         keyspace.put("a", "2");
@@ -269,7 +269,7 @@ class WatchCatchUpTest extends HubTestBed {
     }
 
     @Test
-    void aReadThatFailsForGoodCancelsTheWatch() {
+    void aReadThatKeepsFailingCancelsTheWatch() {
         hub();
         for (int i = 1; i <= 50; i++) {
             apply(keyspace.put("a", "" + i));
@@ -283,7 +283,7 @@ class WatchCatchUpTest extends HubTestBed {
     }
 
     @Test
-    void aHubMadeBeforeItsKeyspaceIsOpenServesWhatThatHeldAlready() {
+    void aHubCreatedBeforeItsKeyspaceServesTheExistingHistory() {
         keyspace.failWith(new StoreException(ErrorCode.NOT_READY, "starting"));
         hub();
         keyspace.failWith(null);

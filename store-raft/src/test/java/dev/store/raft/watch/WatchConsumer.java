@@ -15,7 +15,7 @@ final class WatchConsumer {
     final List<EncodedList> lists = new ArrayList<>();
     final List<Integer> batchSizes = new ArrayList<>();
     final List<Boolean> fragments = new ArrayList<>();
-    final List<String> said = new ArrayList<>();
+    final List<String> outputs = new ArrayList<>();
     int woken;
     int maxBytes = 1_000_000;
     private final ManualThreads threads;
@@ -27,12 +27,12 @@ final class WatchConsumer {
 
     /** Polls until there is no more output, and returns all of it. */
     List<String> read() {
-        int from = said.size();
+        int from = outputs.size();
         threads.run();
         while (pollOnce()) {
             threads.run();
         }
-        return said.subList(from, said.size());
+        return outputs.subList(from, outputs.size());
     }
 
     boolean pollOnce() {
@@ -59,17 +59,17 @@ final class WatchConsumer {
             encoded.addAll(batch.events().elements());
             batch.events().elements().forEach(this::noteEvent);
         } else if (output instanceof WatchOutput.Created created) {
-            said.add("created " + created.startRevision());
+            outputs.add("created " + created.startRevision());
         } else if (output instanceof WatchOutput.SnapshotEntries entries) {
             entries.entries().elements().forEach(this::noteEntry);
         } else if (output instanceof WatchOutput.SnapshotComplete complete) {
-            said.add("complete " + complete.revision());
+            outputs.add("complete " + complete.revision());
         } else if (output instanceof WatchOutput.Progress progress) {
-            said.add("progress " + progress.revision());
+            outputs.add("progress " + progress.revision());
         } else if (output instanceof WatchOutput.Lagging lagging) {
-            said.add("lagging " + lagging.revision());
+            outputs.add("lagging " + lagging.revision());
         } else if (output instanceof WatchOutput.Canceled canceled) {
-            said.add("canceled " + canceled.code() + " " + canceled.compactRevision());
+            outputs.add("canceled " + canceled.code() + " " + canceled.compactRevision());
         }
     }
 
@@ -79,7 +79,7 @@ final class WatchConsumer {
             events.add(event);
             KeyValue entry = event.getEntry();
             boolean put = event.getType() == Event.Type.TYPE_PUT;
-            said.add(entry.getModRevision()
+            outputs.add(entry.getModRevision()
                     + (put ? ":put " : ":delete ")
                     + entry.getKey().toStringUtf8()
                     + (put ? "=" + entry.getValue().toStringUtf8() : "")
@@ -94,7 +94,7 @@ final class WatchConsumer {
     private void noteEntry(ByteString bytes) {
         try {
             KeyValue entry = KeyValue.parseFrom(bytes);
-            said.add("entry " + entry.getKey().toStringUtf8() + "="
+            outputs.add("entry " + entry.getKey().toStringUtf8() + "="
                     + entry.getValue().toStringUtf8());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);

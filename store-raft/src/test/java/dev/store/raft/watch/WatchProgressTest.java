@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Tests requested and periodic progress notifications of watchers. */
 class WatchProgressTest extends HubTestBed {
     @Test
-    void requestedProgressIsAnsweredAtOnceByAnUpToDateWatcher() {
+    void anUpToDateWatcherSendsRequestedProgressAtOnce() {
         WatchConsumer watcher = open(spec().range(PlainKeyspace.prefix("x")).build());
         apply(keyspace.put("a", "1"));
         watcher.watcher.requestProgress();
@@ -40,8 +40,8 @@ class WatchProgressTest extends HubTestBed {
         watcher.watcher.requestProgress();
         watcher.read();
 
-        assertThat(watcher.said).hasSize(102);
-        assertThat(watcher.said.get(101)).isEqualTo("progress 100");
+        assertThat(watcher.outputs).hasSize(102);
+        assertThat(watcher.outputs.get(101)).isEqualTo("progress 100");
     }
 
     @Test
@@ -55,7 +55,7 @@ class WatchProgressTest extends HubTestBed {
         watcher.read();
 
         assertThat(watcher.revisions()).containsExactlyElementsOf(upTo(100));
-        assertThat(watcher.said.get(watcher.said.size() - 1)).isEqualTo("progress 100");
+        assertThat(watcher.outputs.get(watcher.outputs.size() - 1)).isEqualTo("progress 100");
     }
 
     @Test
@@ -82,8 +82,8 @@ class WatchProgressTest extends HubTestBed {
         }
         busy.read();
 
-        assertThat(idle.said).containsExactly("created 1", "progress 9", "progress 19", "progress 29");
-        assertThat(busy.said).noneMatch(line -> line.startsWith("progress"));
+        assertThat(idle.outputs).containsExactly("created 1", "progress 9", "progress 19", "progress 29");
+        assertThat(busy.outputs).noneMatch(line -> line.startsWith("progress"));
         assertThat(silent.read()).containsExactly("created 1");
     }
 

@@ -54,7 +54,7 @@ class WatchThreadsTest {
                     .as("all watchers received all revisions")
                     .isTrue();
             readers.forEach(Reader::check);
-            assertThat(feed.hub.figures().watchers()).isEqualTo(WATCHERS);
+            assertThat(feed.hub.stats().watchers()).isEqualTo(WATCHERS);
         } finally {
             feed.hub.close();
             consumers.shutdown();
@@ -63,7 +63,7 @@ class WatchThreadsTest {
 
     @Test
     @Timeout(60)
-    void whoOpensAWatchJustWhileAChangeComesIsToldOfIt() throws Exception {
+    void aWatchOpenedConcurrentlyWithAChangeReceivesIt() throws Exception {
         Feed feed = new Feed();
         ExecutorService writer = Executors.newSingleThreadExecutor();
         try {

@@ -7,7 +7,7 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.StorageFigures;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
-import dev.store.raft.watch.WatchFigures;
+import dev.store.raft.watch.WatchStats;
 import dev.store.server.core.grpc.NodeFigures;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +39,7 @@ final class MemberFigures implements Measured {
         log(figures, status.getLog());
         storage(figures, status.getStorage());
         memory(figures, status.getMemoryList());
-        watches(figures, replica.watchHub().figures());
+        watches(figures, replica.watchHub().stats());
         figures.gauge("store_leases", "Number of leases.", status.getLeases());
         figures.gauge("store_revision", "Current revision.", info.revision());
     }
@@ -109,7 +109,7 @@ final class MemberFigures implements Measured {
         }
     }
 
-    private static void watches(Figures figures, WatchFigures watches) {
+    private static void watches(Figures figures, WatchStats watches) {
         figures.gauge("store_watches", "Number of open watches.", watches.watchers());
         figures.gauge("store_watches_behind", "Watches that are catching up from history.", watches.behind());
         figures.gauge("store_watch_lag_revisions", "Largest lag of any watch, in revisions.", watches.maxLag());

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A group of live watchers with the same {@link Interest}, like etcd's watcher group. Used only by the dispatcher. */
-final class Topic {
+final class WatcherGroup {
     private final Interest interest;
     private final List<HubWatcher> members = new ArrayList<>(1);
     private @Nullable List<SharedEvent> gathered;
 
-    Topic(Interest interest) {
+    WatcherGroup(Interest interest) {
         this.interest = interest;
     }
 

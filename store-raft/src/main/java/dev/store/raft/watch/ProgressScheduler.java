@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * <p>Each watcher has one entry in the queue, and events do not move it. Whether the watcher was idle is checked when
  * its entry is due.
  */
-final class ProgressTimes {
+final class ProgressScheduler {
     private static final long COARSEST_NANOS = Duration.ofMillis(10).toNanos();
 
     private final PriorityQueue<Due> queue = new PriorityQueue<>(Comparator.comparingLong(Due::atNanos));
@@ -24,7 +24,7 @@ final class ProgressTimes {
     /**
      * @param onTime is scheduled when {@link #run} has work to do
      */
-    ProgressTimes(LongSupplier nanoClock, WatchTimer timer, Runnable onTime) {
+    ProgressScheduler(LongSupplier nanoClock, WatchTimer timer, Runnable onTime) {
         this.nanoClock = nanoClock;
         this.timer = timer;
         this.onTime = onTime;

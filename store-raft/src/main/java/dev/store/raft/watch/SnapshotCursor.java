@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A watcher's position in its initial snapshot. Each page is read from a new view, at the revision of the first page,
  * so a slow consumer holds no storage resources. The price is that a compaction can pass that revision.
  */
-final class SnapshotReading {
+final class SnapshotCursor {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     private long revision = -1;

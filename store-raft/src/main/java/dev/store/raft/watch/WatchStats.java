@@ -13,7 +13,7 @@ package dev.store.raft.watch;
  * @param ringRevisions the number of revisions in the ring
  * @param bufferedBytes the bytes in all watchers' buffers; a shared event counts once for each watcher
  */
-public record WatchFigures(
+public record WatchStats(
         int watchers,
         int synced,
         int behind,
