@@ -1,6 +1,14 @@
 package dev.store.server;
 
-import dev.store.server.CommandLine.Action;
+import dev.store.server.process.NodeProcess;
+import dev.store.server.process.RestoreCommand;
+import dev.store.server.process.ServerArguments;
+import dev.store.server.process.ServerArguments.Action;
+import dev.store.server.process.ServerHelp;
+import dev.store.server.process.runtime.DnsCache;
+import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.process.runtime.ServerVersion;
+import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.SettingsException;
 import dev.store.server.settings.SettingsLoader;
@@ -16,7 +24,7 @@ public final class ServerMain {
     private final PrintStream err;
     private final Map<String, String> environment;
 
-    ServerMain(PrintStream out, PrintStream err, Map<String, String> environment) {
+    public ServerMain(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.out = out;
         this.err = err;
         this.environment = environment;
@@ -40,7 +48,7 @@ public final class ServerMain {
         }
     }
 
-    ExitCode run(List<String> arguments) {
+    public ExitCode run(List<String> arguments) {
         boolean restore = arguments.size() >= 2
                 && arguments.get(0).equals("snapshot")
                 && arguments.get(1).equals("restore");
@@ -52,7 +60,7 @@ public final class ServerMain {
             List<String> rest = arguments.isEmpty() || !arguments.get(0).equals("server")
                     ? arguments
                     : arguments.subList(1, arguments.size());
-            return run(CommandLine.parse(rest));
+            return run(ServerArguments.parse(rest));
         } catch (SettingsException e) {
             e.problems().forEach(problem -> err.println(name + problem));
             err.println(name + "see --help");
@@ -63,13 +71,13 @@ public final class ServerMain {
         }
     }
 
-    private ExitCode run(CommandLine command) {
+    private ExitCode run(ServerArguments command) {
         if (command.action() == Action.HELP) {
-            out.print(Help.text());
+            out.print(ServerHelp.text());
             return ExitCode.OK;
         }
         if (command.action() == Action.VERSION) {
-            out.println("store " + Version.current() + " (Java " + Runtime.version() + ") commit " + Version.commit());
+            out.println("store " + ServerVersion.current() + " (Java " + Runtime.version() + ") commit " + ServerVersion.commit());
             return ExitCode.OK;
         }
         EffectiveSettings effective =

@@ -40,6 +40,13 @@ import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import dev.store.server.core.tls.NodeTls;
+import dev.store.server.process.node.BuiltInModules;
+import dev.store.server.process.node.NodeHttp;
+import dev.store.server.process.node.NodeTracing;
+import dev.store.server.process.node.RatisStarter;
+import dev.store.server.process.node.ReplicaStarter;
+import dev.store.server.process.node.WarmUp;
+import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.service.maintenance.compaction.AutoCompaction;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.ServerSettings;
@@ -66,12 +73,12 @@ public final class StoreServer implements AutoCloseable {
     private final GrpcMembers members;
     private final Replica replica;
     private final RecordFeed feed;
-    private final List<ServerModule> faces;
+    private final List<ServerModule> modules;
     private final ReadPool reads;
     private final HealthMonitor health;
     private final Server port;
     private final ForwardingService forwarding;
-    private final HttpBehind behind;
+    private final HttpBehind lazyHttp;
     private final NodeHttp http;
     private final NodeTracing tracing;
 
@@ -81,21 +88,21 @@ public final class StoreServer implements AutoCloseable {
             GrpcMembers members,
             Replica replica,
             RecordFeed feed,
-            List<ServerModule> faces)
+            List<ServerModule> modules)
             throws IOException {
         this.settings = settings;
         this.threads = threads;
         this.members = members;
         this.replica = replica;
         this.feed = feed;
-        this.faces = faces;
+        this.modules = modules;
         reads = new ReadPool(settings.limits().readThreads(), settings.limits().readQueue());
-        Gate gate = Gate.of(replica);
+        Gate authorizer = Gate.of(replica);
         GrpcPort grpc = new GrpcPort(
                         settings.client(),
                         threads.eventLoops(),
                         settings.limits().requestBytes(),
-                        gate)
+                        authorizer)
                 .check(new Admission(replica::info))
                 .checkMembers(members.guard());
         NodeTls tls = members.tls();
@@ -103,27 +110,27 @@ public final class StoreServer implements AutoCloseable {
             grpc.serveTls(tls);
         }
         grpc.addInternal(new VoucherService(members.guard()))
-                .checkMembers(new Vouching(() -> isOpenToForgers(gate), this::member));
-        Core core = core(gate, figures(grpc));
+                .checkMembers(new Vouching(() -> needsPeerCallback(authorizer), this::member));
+        Core core = core(authorizer, metrics(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls);
         routes.add(metrics(core, grpc, tls)).add(new ScrapeTargets());
         tracing = new NodeTracing(settings);
-        tracing.follow(grpc, routes, replica);
-        for (ServerModule face : faces) {
-            face.open(core, new Ports(grpc, routes));
+        tracing.install(grpc, routes, replica);
+        for (ServerModule module : modules) {
+            module.open(core, new Ports(grpc, routes));
         }
         MemberService memberService = new MemberService(replica.localCalls(), core.figures()::complete);
         grpc.addInternal(memberService);
         forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
-        behind = new HttpBehind(routes.add(new Probes(replica, health)));
-        grpc.passHttp(behind.handover()).add(health.service());
+        lazyHttp = new HttpBehind(routes.add(new Probes(replica, health)));
+        grpc.passHttp(lazyHttp.handover()).add(health.service());
         Reflection.services().forEach(grpc::add);
         port = grpc.start();
-        http = new NodeHttp(tls, behind.handover(), threads.eventLoops());
+        http = new NodeHttp(tls, lazyHttp.handover(), threads.eventLoops());
         openHttp(routes);
-        behind.openOnceReady(() -> replica.info().ready(), threads.timer());
+        lazyHttp.openOnceReady(() -> replica.info().ready(), threads.timer());
         startJobs();
     }
 
@@ -131,9 +138,9 @@ public final class StoreServer implements AutoCloseable {
      * Whether peers must be authenticated by callback: access control is enforced, but member certificates are not
      * required.
      */
-    private boolean isOpenToForgers(Gate gate) {
+    private boolean needsPeerCallback(Gate authorizer) {
         NodeTls tls = members.tls();
-        return gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE && (tls == null || tls.acceptsPlaintext());
+        return authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE && (tls == null || tls.acceptsPlaintext());
     }
 
     private @Nullable Channel member(String name) {
@@ -146,9 +153,9 @@ public final class StoreServer implements AutoCloseable {
 
     private MetricsPage metrics(Core core, GrpcPort grpc, @Nullable NodeTls tls) {
         List<Measured> parts = new ArrayList<>();
-        faces.forEach(face -> parts.add(face::measure));
+        modules.forEach(module -> parts.add(module::measure));
         if (tls != null) {
-            parts.add(figures -> figures.gauge(
+            parts.add(metrics -> metrics.gauge(
                     "store_certificate_expiry_timestamp_seconds",
                     "Earliest expiry of the certificates that this node needs.",
                     tls.expiresAt().getEpochSecond()));
@@ -159,14 +166,14 @@ public final class StoreServer implements AutoCloseable {
     private void startJobs() {
         AutoCompaction compaction =
                 new AutoCompaction(replica, settings.history(), System::nanoTime, System::currentTimeMillis);
-        CutOff cutOff = new CutOff(
+        CutOff leaderLoss = new CutOff(
                 () -> replica.info().leader() != null,
                 System::nanoTime,
-                cause -> faces.forEach(face -> face.cutOff(cause)));
+                cause -> modules.forEach(module -> module.cutOff(cause)));
         threads.every(Duration.ofMillis(250), "health", health::check);
         threads.every(settings.history().checkInterval(), "compaction", compaction::run);
-        threads.every(Duration.ofSeconds(10), "connections", this::forgetGoneMembers);
-        threads.every(Duration.ofSeconds(1), "cut off", cutOff);
+        threads.every(Duration.ofSeconds(10), "connections", this::disconnectRemovedMembers);
+        threads.every(Duration.ofSeconds(1), "cut off", leaderLoss);
     }
 
     /** Starts a node, like {@link #start(ServerSettings, FatalHandler, List)}. */
@@ -191,28 +198,28 @@ public final class StoreServer implements AutoCloseable {
         Map<Boolean, List<ServerModule>> enabled = Stream.concat(BuiltInModules.of(threads).stream(), more.stream())
                 .collect(Collectors.partitioningBy(module -> module.isEnabled(settings)));
         enabled.getOrDefault(false, List.of()).forEach(ServerModule::close);
-        List<ServerModule> faces = enabled.getOrDefault(true, List.of());
+        List<ServerModule> modules = enabled.getOrDefault(true, List.of());
         RecordFeed feed = new RecordFeed(
-                faces.stream().flatMap(face -> face.views().stream()).toList(),
+                modules.stream().flatMap(module -> module.views().stream()).toList(),
                 failure -> fatal.fatal("an in-memory view failed", failure));
         ReplicaStarter starter = new RatisStarter(fatal, threads.background(), feed);
-        String proof = MemberProof.of(settings.node().data());
+        String secret = MemberProof.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),
-                new ClusterGuard(settings.cluster().id(), settings.node().name(), proof),
+                new ClusterGuard(settings.cluster().id(), settings.node().name(), secret),
                 settings.peer(),
                 tls);
         Replica replica = null;
         try {
             replica = starter.start(settings, members);
-            MemberProof.keep(settings.node().data(), proof);
-            return new StoreServer(settings, threads, members, replica, feed, faces);
+            MemberProof.keep(settings.node().data(), secret);
+            return new StoreServer(settings, threads, members, replica, feed, modules);
         } catch (IOException | RuntimeException e) {
             if (replica != null) {
                 replica.close();
             }
             feed.close();
-            faces.forEach(ServerModule::close);
+            modules.forEach(ServerModule::close);
             members.close();
             threads.close();
             throw e;
@@ -230,7 +237,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** Returns the warm-up of this node. */
-    WarmUp warmUp() {
+    public WarmUp warmUp() {
         Endpoint listen = settings.client().listen();
         String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
         return new WarmUp(replica, () -> members.dial(own));
@@ -250,16 +257,16 @@ public final class StoreServer implements AutoCloseable {
         long start = System.nanoTime();
         LOG.info("stopping: member={}", settings.node().name());
         health.stop();
-        Duration patience = settings.node().shutdownTimeout().dividedBy(3);
-        replica.handOver(patience);
+        Duration timeout = settings.node().shutdownTimeout().dividedBy(3);
+        replica.handOver(timeout);
         port.shutdown();
         forwarding.drain();
         replica.watchHub().close();
-        faces.forEach(ServerModule::stop);
-        behind.close();
+        modules.forEach(ServerModule::stop);
+        lazyHttp.close();
         http.close();
         try {
-            if (!port.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!port.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.info(
                         "cancelling the calls that are still in flight: member={}",
                         settings.node().name());
@@ -273,7 +280,7 @@ public final class StoreServer implements AutoCloseable {
         threads.stopJobs();
         reads.close();
         feed.close();
-        faces.forEach(ServerModule::close);
+        modules.forEach(ServerModule::close);
         replica.close();
         members.close();
         threads.close();
@@ -293,18 +300,18 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    private Core core(Gate gate, NodeFigures figures) {
+    private Core core(Gate authorizer, NodeFigures metrics) {
         Headers headers = new Headers(replica);
         Reads reading = new Reads(replica, reads, settings.peer().readTimeout());
         Records records = new Records(replica, reading, feed, settings.peer().readTimeout());
         Quotas quotas = new Quotas(replica, reading, threads.background(), System::nanoTime);
         feed.follow(quotas);
         replica.guard(quotas::check);
-        ObservedDenials.connect(replica, gate);
+        ObservedDenials.connect(replica, authorizer);
         return new Core(
                 settings,
                 replica,
-                gate,
+                authorizer,
                 new Accounts(replica, reading, records),
                 quotas,
                 headers,
@@ -317,22 +324,22 @@ public final class StoreServer implements AutoCloseable {
                         settings.node().data().resolve("exports"),
                         reads.forStreams(),
                         threads.timer()),
-                figures,
+                metrics,
                 threads);
     }
 
     /** Starts the memory accounting, and creates the status reporter. */
-    private NodeFigures figures(GrpcPort grpc) {
+    private NodeFigures metrics(GrpcPort grpc) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.within(memory::isFull);
         threads.every(Duration.ofSeconds(1), "memory", memory::look);
         long startedAt = System.nanoTime();
         return new NodeFigures(
-                new NodeFigures.Build(Version.current(), Version.commit()),
+                new NodeFigures.Build(ServerVersion.current(), ServerVersion.commit()),
                 new Headers(replica),
                 replica.watchHub(),
                 memory,
-                () -> faces.stream().flatMap(face -> face.problems().stream()).toList(),
+                () -> modules.stream().flatMap(module -> module.problems().stream()).toList(),
                 () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAt),
                 members.tls());
     }
@@ -341,11 +348,11 @@ public final class StoreServer implements AutoCloseable {
     private List<MemoryUse> memory() {
         return Stream.concat(
                         feed.memory().stream().map(view -> new MemoryUse(view.of(), view.heldBytes(), view.maxBytes())),
-                        faces.stream().flatMap(face -> face.memory().stream()))
+                        modules.stream().flatMap(module -> module.memory().stream()))
                 .toList();
     }
 
-    private void forgetGoneMembers() {
+    private void disconnectRemovedMembers() {
         members.retain(replica.info().members().stream()
                 .map(ReplicaInfo.MemberAddress::clientEndpoint)
                 .collect(Collectors.toSet()));

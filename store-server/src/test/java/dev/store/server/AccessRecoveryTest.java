@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.api.access.Mode;
 import dev.store.api.access.RecoveryFiles;
 import dev.store.api.client.StoreClient;
+import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.testing.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class AccessRecoveryTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void accessIsRecoveredBeforeAndAfterARestoreAndIsAudited() throws IOException {
-        Path audit = folder.resolve("audit.log");
-        Path backup = folder.resolve("backup.store");
+        Path audit = directory.resolve("audit.log");
+        Path backup = directory.resolve("backup.store");
         Map<String, String> settings = new HashMap<>(Map.of("cluster.name", "first", "audit.file", audit.toString()));
-        try (TestCluster cluster = TestCluster.start(folder, 1, settings)) {
+        try (TestCluster cluster = TestCluster.start(directory, 1, settings)) {
             lockOut(cluster);
             try (StoreClient admin = connect(cluster, recover())) {
                 assertThat(admin.access().whoAmI().join().principal()).isEqualTo("token:recovery:n1");
@@ -79,20 +80,20 @@ class AccessRecoveryTest {
     }
 
     private String recover() throws IOException {
-        Path request = Files.createFile(folder.resolve("n1").resolve(RecoveryFiles.REQUEST));
-        Path answer = request.resolveSibling(RecoveryFiles.TOKEN);
-        TestCluster.await("the recovery token", () -> Files.exists(answer));
+        Path request = Files.createFile(directory.resolve("n1").resolve(RecoveryFiles.REQUEST));
+        Path response = request.resolveSibling(RecoveryFiles.TOKEN);
+        TestCluster.await("the recovery token", () -> Files.exists(response));
         assertThat(request).doesNotExist();
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(answer)))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(response)))
                 .isEqualTo("rw-------");
-        String token = Files.readString(answer).strip();
-        Files.delete(answer);
+        String token = Files.readString(response).strip();
+        Files.delete(response);
         return token;
     }
 
     private String restore(Path backup) throws IOException {
-        Path data = folder.resolve("n1");
-        Files.move(data, folder.resolve("old"));
+        Path data = directory.resolve("n1");
+        Files.move(data, directory.resolve("old"));
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream print = new PrintStream(output, true, StandardCharsets.UTF_8);
         List<String> line = List.of(

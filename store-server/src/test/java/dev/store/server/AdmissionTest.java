@@ -49,11 +49,11 @@ class AdmissionTest {
             .build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aNodeThatWaitsToBeAddedSaysSoInsteadOfThatThereIsNothing() throws IOException {
-        try (TestCluster cluster = TestCluster.start(folder, 1, Map.of())) {
+    void aJoiningNodeReportsNotReadyInsteadOfEmptyResults() throws IOException {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of())) {
             cluster.node(0)
                     .kv()
                     .put(PutRequest.newBuilder()
@@ -83,7 +83,7 @@ class AdmissionTest {
     }
 
     @Test
-    void aMemberThatWaitsForTheOthersTellsWhoTheyAre() {
+    void aFoundingMemberWithoutStateListsTheMembers() {
         MemberAddress one = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
         MemberAddress two = new MemberAddress(2, "n2", "127.0.0.1:3", "127.0.0.1:4", false);
         Admission admission = new Admission(() -> new ReplicaInfo(
@@ -98,7 +98,7 @@ class AdmissionTest {
     }
 
     @Test
-    void aMemberWithAStateIsAskedAlsoWhileNobodyLeads() {
+    void aMemberWithStateAcceptsCallsWithoutALeader() {
         AtomicLong applied = new AtomicLong(-1);
         Admission admission = new Admission(() -> new ReplicaInfo(
                 1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, applied.get(), -1, false, List.of()));

@@ -22,12 +22,12 @@ class AdvertisedAddressTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** The advertised ports belong to the TCP proxies, so a member that tried to listen on one could not start. */
     @Test
     void membersListenOnOneRaftAddressAndAreReachedByAnother() throws IOException {
-        try (TestCluster cluster = TestCluster.startBehindForwarders(folder, 3)) {
+        try (TestCluster cluster = TestCluster.startBehindForwarders(directory, 3)) {
             Node writer = cluster.follower();
             writer.kv()
                     .put(PutRequest.newBuilder()

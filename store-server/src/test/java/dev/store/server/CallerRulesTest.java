@@ -28,7 +28,7 @@ class CallerRulesTest {
     }
 
     @Test
-    void onlyServicesForMembersAreNotToldWhoAsks() throws IOException {
+    void onlyPeerServicesAreBoundWithoutACaller() throws IOException {
         assertThat(filesWith(GENERATED_SERVICE))
                 .containsExactlyInAnyOrder(
                         "ClientList.java",

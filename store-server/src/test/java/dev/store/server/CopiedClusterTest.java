@@ -22,14 +22,14 @@ class CopiedClusterTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("greeting");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aCopyNeverWritesToItsOriginal() throws IOException {
-        try (TestCluster original = TestCluster.start(folder.resolve("original"), 2, Map.of())) {
+        try (TestCluster original = TestCluster.start(directory.resolve("original"), 2, Map.of())) {
             put(original.node(0), "original");
             original.nodes().forEach(Node::stop);
-            try (TestCluster copy = original.copy(folder.resolve("copy"))) {
+            try (TestCluster copy = original.copy(directory.resolve("copy"))) {
                 original.restart(original.node(0));
                 original.restart(original.node(1));
                 original.awaitReady();

@@ -28,7 +28,7 @@ import org.xbill.DNS.Type;
 @Timeout(60)
 class DnsThreadTest {
     @Test
-    void aQueryThatNeedsTheIndexIsAnswered(@TempDir Path directory) throws IOException {
+    void aQueryThatNeedsTheIndexGetsAResponse(@TempDir Path directory) throws IOException {
         int port = TestCluster.freePort();
         Map<String, String> settings = Map.of(
                 "node.data",

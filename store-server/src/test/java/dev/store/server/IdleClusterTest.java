@@ -28,7 +28,7 @@ class IdleClusterTest {
     private static final int START_ATTEMPTS = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestCluster started;
 
@@ -40,7 +40,7 @@ class IdleClusterTest {
     void start() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                started = TestCluster.start(folder.resolve("attempt-" + attempt), 3, RARE_HEARTBEATS);
+                started = TestCluster.start(directory.resolve("attempt-" + attempt), 3, RARE_HEARTBEATS);
                 return;
             } catch (AssertionError noLeader) {
                 if (attempt == START_ATTEMPTS) {

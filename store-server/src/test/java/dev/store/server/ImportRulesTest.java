@@ -65,9 +65,9 @@ class ImportRulesTest {
 
     private void write(Map<String, String> imports) throws IOException {
         for (Map.Entry<String, String> one : imports.entrySet()) {
-            Path folder = Files.createDirectories(sources.resolve(one.getKey()));
+            Path directory = Files.createDirectories(sources.resolve(one.getKey()));
             Files.writeString(
-                    folder.resolve("Importer.java"),
+                    directory.resolve("Importer.java"),
                     "package dev.store.server." + one.getKey() + ";\n\nimport dev.store.server." + one.getValue()
                             + ";\n\n/** Imports. */\nclass Importer {}\n");
         }

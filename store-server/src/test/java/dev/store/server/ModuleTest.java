@@ -39,12 +39,12 @@ class ModuleTest {
     private boolean closed;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void start() throws IOException {
         Map<String, String> settings = Map.of(
-                "node.data", folder.toString(),
+                "node.data", directory.toString(),
                 "node.shutdown-timeout", "1s",
                 "client.listen", "127.0.0.1:0",
                 "raft.listen", "127.0.0.1:0");
@@ -84,7 +84,7 @@ class ModuleTest {
     }
 
     @Test
-    void itIsToldWhoAsksAndItsHealthIsTold() {
+    void aModuleReceivesTheCallerAndReportsHealth() {
         assertThat(ping("")).isEqualTo("ping 127.0.0.1");
         assertThat(HealthGrpc.newBlockingStub(channel)
                         .check(HealthCheckRequest.newBuilder()
@@ -102,7 +102,7 @@ class ModuleTest {
     }
 
     @Test
-    void itsCallsAreCountedAndEndWithTheNode() {
+    void itsCallsAreCountedAndClosedAtShutdown() {
         var waiting = ClientCalls.futureUnaryCall(
                 channel.newCall(PingModule.PING, CallOptions.DEFAULT), StringValue.of("wait"));
         TestCluster.await("the waiting call to be counted", () -> openCallBytes() > 0);

@@ -69,14 +69,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class OneNodeTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static Node node;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         node = cluster.node(0);
     }
 
@@ -194,7 +194,7 @@ class OneNodeTest {
     }
 
     @Test
-    void statusHashAndSnapshotAnswer() throws NoSuchAlgorithmException {
+    void statusHashAndSnapshotRespond() throws NoSuchAlgorithmException {
         node.kv().put(put(key("kept"), value(10)));
 
         var status = node.maintenance().status(StatusRequest.getDefaultInstance());
@@ -216,7 +216,7 @@ class OneNodeTest {
         }
         assertThat(first.getHead().getHeader().getRevision()).isPositive();
         assertThat(last.getSha256().toByteArray()).isEqualTo(digest.digest());
-        assertThat(folder.resolve("n1/exports")).isEmptyDirectory();
+        assertThat(directory.resolve("n1/exports")).isEmptyDirectory();
     }
 
     static Stream<Arguments> atTheLimit() {
@@ -337,7 +337,7 @@ class OneNodeTest {
     }
 
     @Test
-    void aClientThatSpeaksToTheRaftPortIsToldThatNothingIsOfferedThere() {
+    void theRaftPortOffersNoClientServices() {
         String[] endpoint = node.raftEndpoint().split(":", 2);
         ManagedChannel wrong = NettyChannelBuilder.forAddress(endpoint[0], Integer.parseInt(endpoint[1]))
                 .usePlaintext()
@@ -354,7 +354,7 @@ class OneNodeTest {
     }
 
     @Test
-    void tooManyLeasesInOneKeepaliveEndTheStreamWithTheNumber() {
+    void tooManyLeasesInOneKeepaliveFailTheStream() {
         LeaseKeepAliveRequest.Builder request = LeaseKeepAliveRequest.newBuilder();
         for (long i = 1; i <= Limits.KEEPALIVE_LEASES + 1; i++) {
             request.addLeaseIds(i);

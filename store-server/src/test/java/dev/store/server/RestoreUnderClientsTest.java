@@ -15,6 +15,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
+import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
@@ -51,12 +52,12 @@ class RestoreUnderClientsTest {
     private Path backup;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(folder.resolve("data"), 1, settings);
-        backup = folder.resolve("backup.store");
+        cluster = TestCluster.start(directory.resolve("data"), 1, settings);
+        backup = directory.resolve("backup.store");
         app = connect();
     }
 
@@ -81,7 +82,7 @@ class RestoreUnderClientsTest {
     private void restoreAs(String name) throws IOException {
         Node node = cluster.node(0);
         node.stop();
-        Path data = folder.resolve("data").resolve(node.name());
+        Path data = directory.resolve("data").resolve(node.name());
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -103,7 +104,7 @@ class RestoreUnderClientsTest {
     }
 
     @Test
-    void watchesAreToldThatHistoryIsGoneOrBeginAnew() throws Exception {
+    void watchesFailAsCompactedOrRestart() throws Exception {
         app.kv().put("k", "saved").join();
         save();
         for (int i = 0; i < 20; i++) {
@@ -145,7 +146,7 @@ class RestoreUnderClientsTest {
     }
 
     @Test
-    void subscribersAreToldThatWhatTheBackupLacksIsGone() throws Exception {
+    void subscribersSeeEntriesMissingFromTheBackupAsDeleted() throws Exception {
         publish("v: saved");
         save();
         try (LiveConfig live = app.config().follow().group("shop").open()) {
@@ -223,7 +224,7 @@ class RestoreUnderClientsTest {
     }
 
     @Test
-    void holdersOfLocksAreToldAndTokensRiseThroughEachRestore() throws Exception {
+    void locksAreLostAndFencingTokensRiseAcrossRestores() throws Exception {
         LockSpec spec = LockSpec.exclusive("door").ttl(Duration.ofSeconds(12));
         // The lease that a client's locks share is older than the backup, so it would survive the restore.
         HeldLock shared = app.locks()

@@ -2,6 +2,8 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.process.runtime.ProcessLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,13 +28,13 @@ class ServerMainTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /**
      * Removes the JVM-wide handlers with which a node exits on a fatal error, because this JVM runs other tests too.
      */
     @AfterEach
-    void theProcessBelongsToTheTestsAgain() {
+    void removeProcessHandlers() {
         Thread.setDefaultUncaughtExceptionHandler(null);
         ProcessLog.open("info", error -> {});
     }
@@ -62,18 +64,18 @@ class ServerMainTest {
     }
 
     @Test
-    void aBadConfigurationIsReportedWholeAndEndsWithItsExitCode() {
+    void aBadConfigurationIsReportedInFullWithItsExitCode() {
         assertThat(run("server", "--node.nam=x", "--log.level=loud")).isEqualTo(ExitCode.BAD_SETTINGS);
 
         assertThat(text(err)).contains("--node.nam: unknown flag; did you mean --node.name?", "log.level: \"loud\"");
     }
 
     @Test
-    void aPortInUseIsNamedTogetherWithWhoUsesIt() throws IOException {
+    void aPortInUseIsReportedWithItsProcess() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
 
-            assertThat(run("server", "--client.listen=127.0.0.1:" + port, "--node.data=" + folder))
+            assertThat(run("server", "--client.listen=127.0.0.1:" + port, "--node.data=" + directory))
                     .isEqualTo(ExitCode.ADDRESS_UNAVAILABLE);
 
             assertThat(text(err)).contains("client.listen: 127.0.0.1:" + port + ": the port is in use");
@@ -95,7 +97,7 @@ class ServerMainTest {
             assertThat(text(err))
                     .startsWith("store server: " + key + ": " + address + ": the port is in use")
                     .contains("stop that process or set " + key);
-            assertThat(folder).isEmptyDirectory();
+            assertThat(directory).isEmptyDirectory();
         }
     }
 
@@ -109,13 +111,13 @@ class ServerMainTest {
             assertThat(text(err))
                     .startsWith("store server: dns.listen: " + address)
                     .contains("port is in use");
-            assertThat(folder).isEmptyDirectory();
+            assertThat(directory).isEmptyDirectory();
         }
     }
 
     private ExitCode startWith(String key, String address) {
         Map<String, String> flags = new HashMap<>(Map.of("client.listen", "127.0.0.1:0", "raft.listen", "127.0.0.1:0"));
-        flags.put("node.data", folder.toString());
+        flags.put("node.data", directory.toString());
         flags.put(key, address);
         return run(flags.entrySet().stream()
                 .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
@@ -124,15 +126,15 @@ class ServerMainTest {
 
     @Test
     void anAddressThatIsNotOursIsRefused() {
-        assertThat(run("server", "--client.listen=192.0.2.1:7400", "--node.data=" + folder))
+        assertThat(run("server", "--client.listen=192.0.2.1:7400", "--node.data=" + directory))
                 .isEqualTo(ExitCode.ADDRESS_UNAVAILABLE);
 
         assertThat(text(err)).contains("client.listen: 192.0.2.1:7400", "(expected: an address of this machine)");
     }
 
     @Test
-    void aDataFolderThatIsAFileIsRefused() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "x");
+    void aDataDirectoryThatIsAFileIsRefused() throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "x");
 
         assertThat(run("server", "--client.listen=127.0.0.1:0", "--raft.listen=127.0.0.1:0", "--node.data=" + file))
                 .isEqualTo(ExitCode.DATA_UNWRITABLE);
@@ -141,7 +143,7 @@ class ServerMainTest {
     }
 
     @Test
-    void aDataFolderThatCannotBeMadeIsRefused() {
+    void aDataDirectoryThatCannotBeCreatedIsRefused() {
         Path below = Path.of("/proc/store-data");
 
         assertThat(run("server", "--client.listen=127.0.0.1:0", "--raft.listen=127.0.0.1:0", "--node.data=" + below))

@@ -60,7 +60,7 @@ class ThreeNodesTest {
     }
 
     @Test
-    void membersTellTheirRolesAndHowFarTheyAreAndWhoIsGone() {
+    void theMemberListShowsRolesProgressAndUnreachableMembers() {
         put(cluster.leader(), "k", "v");
         Node gone = cluster.follower();
         gone.stop();

@@ -34,14 +34,14 @@ class WatchBoundsTest {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[140 << 10]);
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static Node node;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         node = cluster.node(0);
     }
 
@@ -51,7 +51,7 @@ class WatchBoundsTest {
     }
 
     @Test
-    void aLargeRevisionComesInFragmentsToThoseWhoAllowIt() throws InterruptedException {
+    void aLargeRevisionIsFragmentedIfTheWatchAllowsIt() throws InterruptedException {
         try (WatchCall stream = WatchCall.open(node)) {
             stream.create(watch(1, "f/").setFragment(true));
             assertThat(stream.nextOfAll().hasCreated()).isTrue();
@@ -72,7 +72,7 @@ class WatchBoundsTest {
     }
 
     @Test
-    void aLargeRevisionIsOneResponseToThoseWhoDoNot() throws InterruptedException {
+    void aLargeRevisionIsOneResponseWithoutFragmentation() throws InterruptedException {
         try (WatchCall stream = WatchCall.open(node)) {
             stream.create(watch(1, "w/"));
             assertThat(stream.nextOfAll().hasCreated()).isTrue();
@@ -86,7 +86,7 @@ class WatchBoundsTest {
     }
 
     @Test
-    void aWatcherThatDoesNotReadIsToldThatItLagsAndMissesNothing() throws InterruptedException {
+    void aSlowWatcherGetsALagNoticeAndMissesNothing() throws InterruptedException {
         int changes = 60;
         try (WatchCall stream = WatchCall.openStalled(node)) {
             stream.create(watch(1, "slow/"));
@@ -116,7 +116,7 @@ class WatchBoundsTest {
     }
 
     @Test
-    void aWatchFromBelowTheCompactionRevisionIsToldWhereHistoryBegins() throws InterruptedException {
+    void aWatchOfCompactedHistoryGetsTheCompactionRevision() throws InterruptedException {
         long old = put("c/k", ByteString.copyFromUtf8("1"));
         long kept = put("c/k", ByteString.copyFromUtf8("2"));
         put("c/k", ByteString.copyFromUtf8("3"));

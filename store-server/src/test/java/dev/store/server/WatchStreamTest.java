@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class WatchStreamTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static Node node;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of("limits.watches-per-stream", "3"));
+        cluster = TestCluster.start(directory, 1, Map.of("limits.watches-per-stream", "3"));
         node = cluster.node(0);
     }
 
@@ -115,7 +115,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void aCanceledWatchEndsWithItsAnswerAndAnUnknownOneIsNamed() throws InterruptedException {
+    void aCancelIsAcknowledgedAndAnUnknownWatchIsReported() throws InterruptedException {
         try (WatchCall stream = WatchCall.open(node)) {
             stream.create(watch(0, "c/"));
             long id = stream.next().getWatchId();

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy for {@code dev.store.server.EmbeddedNode}, which lives in the server's class loader. Thread-safe. */
+/** A proxy for {@code dev.store.server.process.EmbeddedNode}, which lives in the server's class loader. Thread-safe. */
 final class IsolatedNode {
     private final String name;
     private final Object node;

@@ -1,0 +1,199 @@
+package dev.store.server.process;
+
+import dev.store.raft.NamedThreads;
+import dev.store.raft.consensus.FatalHandler;
+import dev.store.server.StoreServer;
+import dev.store.server.core.tls.TlsException;
+import dev.store.server.process.runtime.DeserializationFilter;
+import dev.store.server.process.runtime.DirectMemoryWatchdog;
+import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.process.runtime.ProcessLog;
+import dev.store.server.process.runtime.ServerVersion;
+import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.settings.EffectiveSettings;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.SettingsPrinter;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a node as a standalone process: sets up the JVM, starts the node, and exits when the node stops or fails. */
+public final class NodeProcess implements FatalHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+
+    private final ServerSettings settings;
+    private final Duration timeout;
+    /** Null until the node has started. Guarded by this. */
+    private @Nullable StoreServer server;
+
+    /** Guarded by this. */
+    private @Nullable Thread warmUp;
+
+    private NodeProcess(ServerSettings settings) {
+        this.settings = settings;
+        this.timeout = settings.node().shutdownTimeout();
+    }
+
+    /**
+     * Starts the node and returns. The node's threads keep the process alive.
+     *
+     * @throws StartFailure if it cannot start
+     */
+    public static void start(EffectiveSettings effective, PrintStream out) {
+        ServerSettings settings = effective.settings();
+        ProcessLog.open(settings.log().level(), NodeProcess::outOfMemory);
+        DeserializationFilter.install();
+        Thread.setDefaultUncaughtExceptionHandler(NodeProcess::uncaught);
+        // Netty would make each start wait for Java Flight Recorder, which is rarely running. Set the property to get
+        // Netty's events.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        long pid = ProcessHandle.current().pid();
+        LOG.info(
+                "starting: member={} cluster={} version={} commit={} java={} pid={} set=[{}]",
+                settings.node().name(),
+                settings.cluster().name(),
+                ServerVersion.current(),
+                ServerVersion.commit(),
+                Runtime.version(),
+                pid,
+                SettingsPrinter.settings(effective));
+        PortCheck.check("client.listen", settings.client().listen());
+        PortCheck.check("raft.listen", settings.raft().listen());
+        if (settings.http().chosen()) {
+            settings.http().listen().ifPresent(listen -> PortCheck.check("http.listen", listen));
+        }
+        if (settings.dns().chosen()) {
+            settings.dns().listen().ifPresent(listen -> PortCheck.checkWithUdp("dns.listen", listen));
+        }
+        DataDirectoryCheck.check(settings.node().data());
+        NodeProcess process = new NodeProcess(settings);
+        process.open();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "store-stop"));
+        Thread keepAlive = new Thread(NodeProcess::watchMemory, "store-main");
+        keepAlive.setDaemon(false);
+        keepAlive.start();
+        out.println("store: " + settings.node().name() + " serves clients on "
+                + settings.client().advertise() + " (raft " + settings.raft().advertise() + ", data "
+                + settings.node().data().toAbsolutePath().normalize() + ", pid " + pid + ")");
+        out.flush();
+    }
+
+    /** Exits immediately, without shutdown hooks, because continuing could lose or damage data. */
+    static void halt(String reason, @Nullable Throwable cause) {
+        halt(ExitCode.FATAL, reason, cause);
+    }
+
+    private static void outOfMemory(OutOfMemoryError error) {
+        halt(
+                ExitCode.OUT_OF_MEMORY,
+                "memory ran out (raise -Xmx and -XX:MaxDirectMemorySize in STORE_SERVER_JVM_OPTS, or the"
+                        + " thread limit if the error is about threads)",
+                error);
+    }
+
+    private static void halt(ExitCode code, String reason, @Nullable Throwable cause) {
+        try {
+            LOG.error("FATAL: stopping at once: {} exit={}", reason, code.code(), cause);
+        } finally {
+            Runtime.getRuntime().halt(code.code());
+        }
+    }
+
+    @Override
+    public void fatal(String reason, @Nullable Throwable cause) {
+        halt(reason, cause);
+    }
+
+    @Override
+    public void restart(String reason) {
+        LOG.info("restarting in the same process: {}", reason);
+        new Thread(this::reopen, "store-restart").start();
+    }
+
+    private synchronized void reopen() {
+        try {
+            close();
+            open();
+        } catch (StartFailure e) {
+            halt(e.exitCode(), String.valueOf(e.getMessage()), e);
+        } catch (RuntimeException e) {
+            halt(ExitCode.FAILED, "the restart failed", e);
+        }
+    }
+
+    private synchronized void close() {
+        if (warmUp != null) {
+            warmUp.interrupt();
+        }
+        if (server != null) {
+            server.close();
+            server = null;
+        }
+    }
+
+    private synchronized void open() {
+        try {
+            server = StoreServer.start(settings, this);
+            if (settings.node().warmUp()) {
+                warmUp = new NamedThreads("store-warm-up").newThread(server.warmUp());
+                warmUp.start();
+            }
+        } catch (TlsException e) {
+            throw new StartFailure(ExitCode.BAD_SETTINGS, String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new StartFailure(
+                    ExitCode.ADDRESS_UNAVAILABLE,
+                    e.getMessage()
+                            + "; give each of client.listen, raft.listen, http.listen and dns.listen a free port",
+                    e);
+        }
+    }
+
+    private void stop() {
+        Thread watchdog = new Thread(this::haltAfterTimeout, "store-stop-watchdog");
+        watchdog.setDaemon(true);
+        watchdog.start();
+        try {
+            close();
+        } catch (RuntimeException e) {
+            LOG.error("stopping failed: exit={}", ExitCode.FAILED.code(), e);
+            Runtime.getRuntime().halt(ExitCode.FAILED.code());
+        }
+        // Otherwise the exit code would be 143, as if the process had not shut down cleanly.
+        Runtime.getRuntime().halt(ExitCode.OK.code());
+    }
+
+    private void haltAfterTimeout() {
+        try {
+            Thread.sleep(timeout.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        LOG.error("stopping took longer than node.shutdown-timeout: exit={}", ExitCode.STOP_TIMEOUT.code());
+        Runtime.getRuntime().halt(ExitCode.STOP_TIMEOUT.code());
+    }
+
+    private static void uncaught(Thread thread, Throwable failure) {
+        if (failure instanceof Error) {
+            halt("thread " + thread.getName() + " died", failure);
+        }
+        LOG.error("thread died: thread={}", thread.getName(), failure);
+    }
+
+    /** Runs the direct memory watchdog. This non-daemon thread also keeps the process alive. */
+    private static void watchMemory() {
+        DirectMemoryWatchdog watch = DirectMemoryWatchdog.ofProcess(NodeProcess::outOfMemory);
+        try {
+            while (true) {
+                watch.check();
+                Thread.sleep(1_000);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

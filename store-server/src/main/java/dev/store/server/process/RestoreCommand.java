@@ -1,0 +1,96 @@
+package dev.store.server.process;
+
+import dev.store.raft.ReplicaException;
+import dev.store.raft.consensus.datadir.PrivateDirectory;
+import dev.store.raft.consensus.snapshot.SnapshotRestore;
+import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
+import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.SettingsException;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Implements {@code store snapshot restore FILE}, which creates the data directory of the first member of a new
+ * cluster. It takes the same settings as the server, so that the member accepts the restored directory.
+ */
+public final class RestoreCommand {
+    private static final String HELP = """
+            Usage: store snapshot restore FILE --cluster.name=NEW [--config FILE] [--KEY=VALUE ...]
+
+            Creates a data directory from a file that store snapshot save wrote. The directory (node.data) must be
+            empty, and the cluster name (or cluster.id) must differ from that of the old cluster. Then start the node
+            with the same settings. It forms a single-node cluster; add further nodes with store member add.
+
+            Example:
+              store snapshot restore backup.store --cluster.name=shop-2 --node.name=n1 --node.data=/var/lib/store
+              store server --cluster.name=shop-2 --node.name=n1 --node.data=/var/lib/store
+
+            See store server --help for the keys.
+            """;
+
+    private final PrintStream out;
+    private final Map<String, String> environment;
+
+    public RestoreCommand(PrintStream out, Map<String, String> environment) {
+        this.out = out;
+        this.environment = environment;
+    }
+
+    public ExitCode run(List<String> arguments) {
+        List<String> flags = new ArrayList<>(arguments);
+        if (flags.contains("--help") || flags.contains("-h")) {
+            out.print(HELP);
+            return ExitCode.OK;
+        }
+        if (flags.isEmpty() || flags.get(0).startsWith("-")) {
+            throw new SettingsException(List.of("no file (expected: store snapshot restore FILE, see --help)"));
+        }
+        Path file = Path.of(flags.remove(0));
+        ServerArguments command = ServerArguments.parse(flags);
+        ServerSettings settings = SettingsLoader.load(
+                        new SettingsSources(command.fileOr(environment), environment, command.flags()))
+                .settings();
+        if (!settings.cluster().members().isEmpty() || settings.cluster().join()) {
+            throw new SettingsException(
+                    List.of("cluster.members, cluster.join: set (expected: not set; a restored cluster starts"
+                            + " with one member, and you add the others afterwards)"));
+        }
+        if (!Files.isReadable(file)) {
+            throw new StartFailure(ExitCode.FAILED, file + ": cannot be read (expected: a snapshot file)");
+        }
+        DataDirectoryCheck.check(settings.node().data());
+        return PipedSnapshot.asRegularFile(file, regular -> restore(regular, settings));
+    }
+
+    private ExitCode restore(Path file, ServerSettings settings) {
+        try {
+            Restored restored = SnapshotRestore.restore(
+                    file,
+                    settings.node().name(),
+                    settings.cluster().id(),
+                    settings.node().data(),
+                    Clock.systemUTC());
+            out.println("restored revision " + restored.revision() + " of cluster " + restored.fromGroup() + " into "
+                    + settings.node().data().toAbsolutePath().normalize() + " for member "
+                    + settings.node().name() + " of new cluster "
+                    + settings.cluster().id());
+            out.println(
+                    "Users, roles and tokens are those of the backup. Tokens revoked after the backup work again, as do old passwords.");
+            out.println("If no administrator can log in, start the member and run: store access recover "
+                    + settings.node().data());
+            PrivateDirectory.exposure(settings.node().data()).ifPresent(warning -> out.println("warning: " + warning));
+            return ExitCode.OK;
+        } catch (ReplicaException e) {
+            throw new StartFailure(ExitCode.DATA_REFUSED, String.valueOf(e.getMessage()), e);
+        }
+    }
+}

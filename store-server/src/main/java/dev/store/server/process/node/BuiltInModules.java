@@ -1,0 +1,50 @@
+package dev.store.server.process.node;
+
+import dev.store.server.compat.consul.ConsulModule;
+import dev.store.server.compat.dns.DnsModule;
+import dev.store.server.compat.etcd.EtcdModule;
+import dev.store.server.compat.eureka.EurekaModule;
+import dev.store.server.compat.spring.SpringModule;
+import dev.store.server.compat.xds.XdsModule;
+import dev.store.server.core.grpc.NodeThreads;
+import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.traffic.PolicyPublication;
+import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyView;
+import dev.store.server.service.access.AccessModule;
+import dev.store.server.service.audit.AuditModule;
+import dev.store.server.service.configuration.ConfigModule;
+import dev.store.server.service.discovery.DiscoveryModule;
+import dev.store.server.service.kv.KvModule;
+import dev.store.server.service.locks.LockModule;
+import dev.store.server.service.maintenance.MaintenanceModule;
+import dev.store.server.service.quota.QuotaModule;
+import dev.store.server.service.traffic.TrafficModule;
+import java.util.List;
+
+/** Creates the modules that every node runs. */
+public final class BuiltInModules {
+    private BuiltInModules() {}
+
+    public static List<ServerModule> of(NodeThreads threads) {
+        PolicyRule traffic = new PolicyRule(ConfigModule.trees());
+        PolicyView policies = new PolicyView(traffic);
+        DiscoveryModule services = new DiscoveryModule(threads.watches());
+        return List.of(
+                new KvModule(),
+                new MaintenanceModule(),
+                services,
+                new ConfigModule(List.of(new PolicyPublication(traffic, policies, services.known()))),
+                new TrafficModule(traffic, policies, services.known(), threads.watches()),
+                new LockModule(),
+                new AccessModule(),
+                new AuditModule(),
+                new QuotaModule(),
+                new EtcdModule(),
+                new ConsulModule(services.known()),
+                new SpringModule(),
+                new EurekaModule(services.known()),
+                new DnsModule(services.known()),
+                new XdsModule(services.known(), policies, threads.watches()));
+    }
+}

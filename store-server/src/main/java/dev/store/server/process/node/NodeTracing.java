@@ -1,0 +1,38 @@
+package dev.store.server.process.node;
+
+import dev.store.raft.Replica;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.tracing.Tracing;
+import dev.store.server.process.runtime.ServerVersion;
+import dev.store.server.settings.ServerSettings;
+import org.jspecify.annotations.Nullable;
+
+/** Sets up tracing for a node, if its settings enable it. Otherwise no OpenTelemetry class is loaded. */
+public final class NodeTracing implements AutoCloseable {
+    private final @Nullable Tracing tracing;
+
+    public NodeTracing(ServerSettings settings) {
+        tracing = settings.tracing()
+                .endpoint()
+                .map(endpoint -> new Tracing(
+                        endpoint, settings.tracing(), settings.node().name(), ServerVersion.current()))
+                .orElse(null);
+    }
+
+    /** Enables tracing for writes, HTTP routes, and the gRPC services that are added after this call. */
+    public void install(GrpcPort grpc, HttpPort http, Replica replica) {
+        if (tracing != null) {
+            grpc.trace(tracing);
+            http.decorate(tracing::of);
+            replica.trace(tracing);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (tracing != null) {
+            tracing.close();
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.store.server.process.node;
+
+import dev.store.raft.MemberClients;
+import dev.store.raft.PeerAddress;
+import dev.store.raft.Replica;
+import dev.store.raft.ReplicaException;
+import dev.store.raft.ReplicaOptions;
+import dev.store.raft.ReplicaOptions.Location;
+import dev.store.raft.ReplicaOptions.Storage;
+import dev.store.raft.ReplicaOptions.Timings;
+import dev.store.raft.consensus.CrashLoopGuard;
+import dev.store.raft.consensus.FatalHandler;
+import dev.store.raft.consensus.RatisReplica;
+import dev.store.raft.consensus.ReplicaDependencies;
+import dev.store.raft.consensus.ReplicaDependencies.WatchFeed;
+import dev.store.raft.keyspace.AppliedListener;
+import dev.store.raft.keyspace.EntryGuard;
+import dev.store.raft.keyspace.Keyspace;
+import dev.store.raft.keyspace.RevisionEvents;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
+import dev.store.raft.lease.LeaderLeaseKeeper;
+import dev.store.raft.lease.LeaseObserver;
+import dev.store.raft.storage.NativeLibrary;
+import dev.store.raft.storage.RocksStore;
+import dev.store.raft.storage.StorageOptions;
+import dev.store.raft.watch.RingWatchHub;
+import dev.store.raft.watch.WatchOptions;
+import dev.store.server.core.records.RecordFeed;
+import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.process.runtime.OutOfMemoryWatchdog;
+import dev.store.server.process.runtime.ServerVersion;
+import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.settings.InitialMember;
+import dev.store.server.settings.ServerSettings;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Assembles a replica from Ratis, RocksDB, the watch hub and the lease keeper. */
+public final class RatisStarter implements ReplicaStarter {
+    private static boolean rocksDbLoaded;
+
+    private final FatalHandler fatal;
+    private final Executor background;
+    private final RecordFeed records;
+
+    /**
+     * Creates the starter.
+     *
+     * @param fatal called when the node must shut down
+     * @param background deletes compacted history from storage
+     * @param records the feed that is started with the replica, and receives every change
+     */
+    public RatisStarter(FatalHandler fatal, Executor background, RecordFeed records) {
+        this.fatal = fatal;
+        this.background = background;
+        this.records = records;
+    }
+
+    @Override
+    public Replica start(ServerSettings settings, MemberClients members) {
+        CrashLoopGuard inFlight = new CrashLoopGuard(
+                settings.node().data().resolve("applying"), settings.raft().stepOver());
+        ReplicaDependencies parts = new ReplicaDependencies(
+                members,
+                (directory, applied, leases) -> {
+                    // The data directory is locked by now, so no other node is unpacking the library there.
+                    loadRocksDb(settings.node().data().resolve("native"));
+                    return openKeyspace(directory, applied, leases, inFlight);
+                },
+                source -> {
+                    RingWatchHub hub = RingWatchHub.start(source, WatchOptions.DEFAULTS);
+                    records.start(source);
+                    return new WatchFeed(hub, new BothListeners(hub, records));
+                },
+                new LeaderLeaseKeeper(System::nanoTime),
+                Clock.systemUTC(),
+                fatal,
+                ServerVersion.current());
+        try {
+            return RatisReplica.open(options(settings), parts);
+        } catch (ReplicaException e) {
+            ExitCode code = OutOfMemoryWatchdog.causeOf(e) == null ? ExitCode.of(e) : ExitCode.OUT_OF_MEMORY;
+            String message = String.valueOf(e.getMessage());
+            if (message.contains("in use by another process")) {
+                message += "; stop that process, or give this node another node.data";
+            }
+            throw new StartFailure(code, message, e);
+        }
+    }
+
+    private Keyspace openKeyspace(Path directory, AppliedListener applied, LeaseObserver leases, EntryGuard entries) {
+        RocksStore store = RocksStore.open(directory, StorageOptions.DEFAULT, problem -> fatal.fatal(problem, null));
+        return StoredKeyspace.open(
+                store,
+                new StoredKeyspace.Observers(
+                        applied,
+                        leases,
+                        background,
+                        failure -> fatal.fatal("cannot delete compacted history from " + directory, failure),
+                        entries),
+                Runtime.getRuntime().maxMemory() / 8);
+    }
+
+    private static ReplicaOptions options(ServerSettings settings) {
+        PeerAddress self = new PeerAddress(
+                settings.node().name(),
+                settings.raft().advertise().toString(),
+                settings.client().advertise().toString());
+        return new ReplicaOptions(
+                self,
+                settings.cluster().id(),
+                initialMembers(settings, self),
+                new Location(settings.node().data(), settings.raft().listen().toString()),
+                new Timings(
+                        settings.raft().electionTimeoutMin(),
+                        settings.raft().electionTimeoutMax(),
+                        settings.peer().proposeTimeout()),
+                new Storage(
+                        Storage.DEFAULT.segmentBytes(),
+                        settings.snapshot().logBytes(),
+                        settings.snapshot().interval(),
+                        settings.snapshot().keepLogEntries(),
+                        settings.snapshot().keepLogBytes()),
+                ReplicaOptions.Batching.DEFAULT);
+    }
+
+    /** A process loads the library once, so further nodes in the same JVM need not unpack its 17 MB. */
+    private static synchronized void loadRocksDb(Path directory) {
+        if (!rocksDbLoaded) {
+            NativeLibrary.load(directory);
+            rocksDbLoaded = true;
+        }
+    }
+
+    private static List<PeerAddress> initialMembers(ServerSettings settings, PeerAddress self) {
+        if (settings.cluster().join()) {
+            return List.of();
+        }
+        if (settings.cluster().members().isEmpty()) {
+            return List.of(self);
+        }
+        return settings.cluster().members().stream().map(RatisStarter::address).toList();
+    }
+
+    private static PeerAddress address(InitialMember member) {
+        return new PeerAddress(
+                member.name(), member.raft().toString(), member.client().toString());
+    }
+
+    /** Notifies two listeners, in order. */
+    private record BothListeners(AppliedListener first, AppliedListener second) implements AppliedListener {
+        @Override
+        public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
+            first.onApplied(revisions, currentRevision, compactRevision);
+            second.onApplied(revisions, currentRevision, compactRevision);
+        }
+
+        @Override
+        public void onSnapshotInstalled(long currentRevision, long compactRevision) {
+            first.onSnapshotInstalled(currentRevision, compactRevision);
+            second.onSnapshotInstalled(currentRevision, compactRevision);
+        }
+    }
+}
