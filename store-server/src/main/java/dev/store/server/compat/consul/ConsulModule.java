@@ -1,6 +1,15 @@
 package dev.store.server.compat.consul;
 
 import dev.store.raft.access.ConsulKeys;
+import dev.store.server.compat.consul.catalog.AgentRoutes;
+import dev.store.server.compat.consul.catalog.CatalogRoutes;
+import dev.store.server.compat.consul.kv.KeyRoutes;
+import dev.store.server.compat.consul.request.ConsulBackend;
+import dev.store.server.compat.consul.request.ConsulRoutes;
+import dev.store.server.compat.consul.request.LocalLockState;
+import dev.store.server.compat.consul.session.SessionInvalidator;
+import dev.store.server.compat.consul.session.SessionMonitor;
+import dev.store.server.compat.consul.session.SessionRoutes;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -18,7 +27,7 @@ public final class ConsulModule implements ServerModule {
 
     @Override
     public void open(Core core, Ports ports) {
-        LocalMember member = new LocalMember(core);
+        LocalLockState member = new LocalLockState(core);
         SessionMonitor monitor = new SessionMonitor(core, new SessionInvalidator(core, services, member));
         monitor.start(services);
         ports.http()
@@ -26,7 +35,7 @@ public final class ConsulModule implements ServerModule {
                         "/v1/",
                         ConsulKeys.INTERFACE,
                         new ConsulService(
-                                new Backend(store, core, services), member, monitor, routes(monitor::examine))));
+                                new ConsulBackend(store, core, services), member, monitor, routes(monitor::examine))));
     }
 
     /**

@@ -11,6 +11,14 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.server.compat.consul.protocol.ConsulException;
+import dev.store.server.compat.consul.protocol.ConsulQueryParams;
+import dev.store.server.compat.consul.protocol.ConsulResponse;
+import dev.store.server.compat.consul.request.ConsulBackend;
+import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.compat.consul.request.ConsulRoutes;
+import dev.store.server.compat.consul.request.LocalLockState;
+import dev.store.server.compat.consul.session.SessionMonitor;
 import dev.store.server.core.http.Calls;
 import dev.store.server.core.http.LargeBodies;
 import dev.store.server.core.http.PermissionChecks;
@@ -39,13 +47,13 @@ final class ConsulService implements WholeAnswers {
 
     private static final String PATH = "/v1/";
 
-    private final Backend backend;
+    private final ConsulBackend backend;
     private final Calls store;
     private final ConsulRoutes routes;
-    private final LocalMember member;
+    private final LocalLockState member;
     private final SessionMonitor monitor;
 
-    ConsulService(Backend backend, LocalMember member, SessionMonitor monitor, ConsulRoutes routes) {
+    ConsulService(ConsulBackend backend, LocalLockState member, SessionMonitor monitor, ConsulRoutes routes) {
         this.member = member;
         this.monitor = monitor;
         this.backend = backend;
@@ -54,21 +62,21 @@ final class ConsulService implements WholeAnswers {
     }
 
     @Override
-    public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
-        ConsulRoutes.Found found = routes.find(below(context));
+    public HttpResponse serve(ServiceRequestContext context, HttpRequest httpRequest) {
+        ConsulRoutes.Match found = routes.find(rawPathBelowV1(context));
         if (found == null) {
             return error(
                     Objects.requireNonNullElseGet(
-                            UnofferedRoutes.error(below(context)),
+                            UnsupportedRoutes.error(rawPathBelowV1(context)),
                             () -> ConsulException.notFound("Invalid URL path: not a recognized HTTP API endpoint")),
                     context);
         }
-        if (!found.route().methods().contains(request.method())) {
+        if (!found.route().methods().contains(httpRequest.method())) {
             return allowedMethods(context, found.route());
         }
         // Blocking queries wait for changes, and the other calls have timeouts of their own.
         return HttpResponse.of(
-                RequestTimeouts.readBodyThenWait(context, request).thenCompose(whole -> answer(context, whole, found)));
+                RequestTimeouts.readBodyThenWait(context, httpRequest).thenCompose(whole -> handle(context, whole, found)));
     }
 
     /** Responds to {@code OPTIONS}, and to a method that the route does not have. */
@@ -77,7 +85,7 @@ final class ConsulService implements WholeAnswers {
         String allowed =
                 route.methods().stream().map(HttpMethod::name).collect(Collectors.joining(",", "OPTIONS,", ""));
         HttpResponse response = context.method() == HttpMethod.OPTIONS
-                ? response(context, Answer.empty(200))
+                ? response(context, ConsulResponse.empty(200))
                 : error(new ConsulException(405, "method " + context.method() + " not allowed"), context);
         return response.mapHeaders(headers -> headers.withMutations(more -> more.set(HttpHeaderNames.ALLOW, allowed)));
     }
@@ -86,38 +94,38 @@ final class ConsulService implements WholeAnswers {
      * The raw path below {@code /v1/}. Consecutive slashes are significant in a key, and normalization would merge
      * them.
      */
-    private static String below(ServiceRequestContext context) {
+    private static String rawPathBelowV1(ServiceRequestContext context) {
         String sent = context.rawPath();
         int query = sent.indexOf('?');
         String path = query < 0 ? sent : sent.substring(0, query);
         return (path.startsWith(PATH) ? path : context.path()).substring(PATH.length());
     }
 
-    private CompletableFuture<HttpResponse> answer(
-            ServiceRequestContext context, AggregatedHttpRequest request, ConsulRoutes.Found found) {
+    private CompletableFuture<HttpResponse> handle(
+            ServiceRequestContext context, AggregatedHttpRequest httpRequest, ConsulRoutes.Match found) {
         Context.CancellableContext calls = Context.ROOT.withCancellation();
         // A client that disconnects cancels its pending calls.
         var unused = context.log().whenComplete().thenRun(() -> calls.cancel(null));
         boolean[] pretty = {false};
-        CompletableFuture<Answer> answer;
+        CompletableFuture<ConsulResponse> response;
         try {
-            Params params = new Params(context.query());
+            ConsulQueryParams params = new ConsulQueryParams(context.query());
             pretty[0] = params.has("pretty");
-            Ask ask = new Ask(
+            ConsulRequest request = new ConsulRequest(
                     context,
-                    request.method(),
-                    found.rest(),
+                    httpRequest.method(),
+                    found.pathSuffix(),
                     params,
-                    request.content(),
+                    httpRequest.content(),
                     store.from(context),
                     channel(context, params, calls),
                     backend,
                     member);
-            answer = dispatch(ask, found.route().handler());
+            response = dispatch(request, found.route().handler());
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return answer.thenCompose(told -> told.written(context, pretty[0]))
+        return response.thenCompose(result -> result.serialized(context, pretty[0]))
                 .thenApply(written -> response(context, written))
                 .exceptionally(failure -> {
                     ConsulException error = ConsulException.of(failure);
@@ -128,39 +136,39 @@ final class ConsulService implements WholeAnswers {
                 });
     }
 
-    private CompletableFuture<Answer> dispatch(Ask ask, ConsulRoutes.Handler handler) {
-        String path = below(ask.context());
+    private CompletableFuture<ConsulResponse> dispatch(ConsulRequest request, ConsulRoutes.Handler handler) {
+        String path = rawPathBelowV1(request.context());
         boolean agent = path.startsWith("agent/");
         // Consul's agent serves these itself, whichever datacenter its client is configured with.
         if (!agent && !path.equals("catalog/datacenters") && !path.equals("event/list")) {
-            ask.requireThisCluster();
+            request.requireThisCluster();
         }
-        if (ask.method() != HttpMethod.PUT || !(agent || path.startsWith("catalog/"))) {
-            return handler.answer(ask);
+        if (request.method() != HttpMethod.PUT || !(agent || path.startsWith("catalog/"))) {
+            return handler.handle(request);
         }
         // The write may turn a check critical that a session depends on, or make a critical check pass again. So the
         // sessions are examined both before and after it.
-        String namespace = Backend.namespace(ask);
-        return ask.onEventLoop(monitor.settle(namespace))
-                .thenCompose(settled -> handler.answer(ask))
+        String namespace = ConsulBackend.namespace(request);
+        return request.onEventLoop(monitor.awaitExamined(namespace))
+                .thenCompose(settled -> handler.handle(request))
                 .thenCompose(
-                        answer -> ask.onEventLoop(monitor.settle(namespace)).thenApply(settled -> answer));
+                        response -> request.onEventLoop(monitor.awaitExamined(namespace)).thenApply(settled -> response));
     }
 
     /** A channel for calls on behalf of the caller. A Consul token in the request is converted to a bearer token. */
-    private Channel channel(ServiceRequestContext context, Params params, Context.CancellableContext calls) {
+    private Channel channel(ServiceRequestContext context, ConsulQueryParams params, Context.CancellableContext calls) {
         String header = Objects.requireNonNullElse(context.request().headers().get("x-consul-token"), "");
         String token = header.isEmpty() ? params.text("token") : header;
         if (!token.isEmpty()) {
-            HttpRequest request = context.request();
-            context.updateRequest(request.withHeaders(
-                    request.headers().toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
+            HttpRequest httpRequest = context.request();
+            context.updateRequest(httpRequest.withHeaders(
+                    httpRequest.headers().toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
         }
-        return ClientInterceptors.intercept(store.by(context), new Within(calls));
+        return ClientInterceptors.intercept(store.by(context), new ContextInterceptor(calls));
     }
 
     /** Starts each call in a gRPC context, so that cancelling the context cancels the call. */
-    private record Within(Context context) implements ClientInterceptor {
+    private record ContextInterceptor(Context context) implements ClientInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             Context before = context.attach();
@@ -172,24 +180,24 @@ final class ConsulService implements WholeAnswers {
         }
     }
 
-    private static HttpResponse response(ServiceRequestContext context, Answer answer) {
-        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.valueOf(answer.status()));
-        if (answer.type() != null) {
-            headers.contentType(answer.type());
+    private static HttpResponse response(ServiceRequestContext context, ConsulResponse response) {
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.valueOf(response.status()));
+        if (response.type() != null) {
+            headers.contentType(response.type());
         }
         if (context.method() == HttpMethod.GET || context.path().equals(PATH + "txn")) {
             // Clients fail if any of these three headers is missing.
-            headers.set("x-consul-index", Long.toString(Math.max(1, answer.index())))
+            headers.set("x-consul-index", Long.toString(Math.max(1, response.index())))
                     .set("x-consul-knownleader", "true")
                     .set("x-consul-lastcontact", "0");
         }
-        answer.headers().forEach(headers::set);
-        return LargeBodies.send(context, headers.build(), answer.bytes());
+        response.headers().forEach(headers::set);
+        return LargeBodies.send(context, headers.build(), response.bytes());
     }
 
     private static HttpResponse error(ConsulException error, ServiceRequestContext context) {
-        Answer answer = new Answer(
+        ConsulResponse response = new ConsulResponse(
                 error.status(), null, HttpData.ofUtf8(error.text()), MediaType.PLAIN_TEXT_UTF_8, 0, 0, Map.of());
-        return response(context, answer);
+        return response(context, response);
     }
 }

@@ -7,6 +7,14 @@ import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.MembersRequest;
+import dev.store.server.compat.consul.model.Nodes;
+import dev.store.server.compat.consul.protocol.ConsulException;
+import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.compat.consul.protocol.ConsulResponse;
+import dev.store.server.compat.consul.request.BlockingQueries;
+import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.compat.consul.request.ConsulRoutes;
+import dev.store.server.compat.consul.request.LocalLockState;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -20,39 +28,39 @@ final class StatusRoutes {
     private static final String VERSION = "1.15.0";
 
     void add(ConsulRoutes routes) {
-        routes.get("status/leader", ask -> members(ask).thenApply(StatusRoutes::leader))
-                .get("status/peers", ask -> members(ask)
-                        .thenApply(members -> Answer.json(Json.array(members.stream()
+        routes.get("status/leader", request -> members(request).thenApply(StatusRoutes::leader))
+                .get("status/peers", request -> members(request)
+                        .thenApply(members -> ConsulResponse.json(ConsulJson.array(members.stream()
                                 .filter(member -> member.getRole() != MemberRole.MEMBER_ROLE_LEARNER)
                                 .map(Member::getRaftEndpoint)
                                 .toList()))))
                 .getPublic("agent/self", StatusRoutes::self)
-                .get("agent/members", ask -> members(ask).thenApply(members -> list(ask, members)))
-                .getPublic("catalog/datacenters", ask -> Answer.json(Json.array(List.of(ask.datacenter())))
-                        .now())
+                .get("agent/members", request -> members(request).thenApply(members -> list(request, members)))
+                .getPublic("catalog/datacenters", request -> ConsulResponse.json(ConsulJson.array(List.of(request.datacenter())))
+                        .completed())
                 .get("operator/raft/configuration", StatusRoutes::raftConfiguration)
-                .put("event/fire/", ask -> {
+                .put("event/fire/", request -> {
                     throw new ConsulException(501, "Store does not offer events: write a key and watch it instead");
                 })
                 .getPublic("event/list", StatusRoutes::events);
     }
 
     /** There are no events, so the index stays 1, and a blocking query lasts until its timeout. */
-    private static CompletableFuture<Answer> events(Ask ask) {
-        Waits.Watch never = (index, changed) -> {
+    private static CompletableFuture<ConsulResponse> events(ConsulRequest request) {
+        BlockingQueries.Watch never = (index, changed) -> {
             if (index != 1) {
                 changed.complete(0L);
             }
-            var unused = ask.context().log().whenComplete().thenRun(() -> changed.complete(0L));
+            var unused = request.context().log().whenComplete().thenRun(() -> changed.complete(0L));
         };
-        return Waits.answer(
-                ask, never, (read, known) -> Answer.json(Json.array()).at(1).now());
+        return BlockingQueries.execute(
+                request, never, (read, known) -> ConsulResponse.json(ConsulJson.array()).withIndex(1).completed());
     }
 
-    private static CompletableFuture<Answer> raftConfiguration(Ask ask) {
-        return ask.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
+    private static CompletableFuture<ConsulResponse> raftConfiguration(ConsulRequest request) {
+        return request.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
                 .thenApply(response -> {
-                    ObjectNode json = Json.object();
+                    ObjectNode json = ConsulJson.object();
                     ArrayNode servers = json.putArray("Servers");
                     for (Member member : response.getMembersList()) {
                         servers.addObject()
@@ -63,25 +71,25 @@ final class StatusRoutes {
                                 .put("ProtocolVersion", "3")
                                 .put("Voter", member.getRole() != MemberRole.MEMBER_ROLE_LEARNER);
                     }
-                    return Answer.json(json.put("Index", response.getHeader().getRevision()));
+                    return ConsulResponse.json(json.put("Index", response.getHeader().getRevision()));
                 });
     }
 
-    private static CompletableFuture<List<Member>> members(Ask ask) {
-        return ask.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
+    private static CompletableFuture<List<Member>> members(ConsulRequest request) {
+        return request.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
                 .thenApply(response -> response.getMembersList());
     }
 
-    private static Answer leader(List<Member> members) {
-        return Answer.json(TextNode.valueOf(members.stream()
+    private static ConsulResponse leader(List<Member> members) {
+        return ConsulResponse.json(TextNode.valueOf(members.stream()
                 .filter(member -> member.getRole() == MemberRole.MEMBER_ROLE_LEADER)
                 .map(Member::getRaftEndpoint)
                 .findFirst()
                 .orElse("")));
     }
 
-    private static Answer list(Ask ask, List<Member> members) {
-        var list = Json.array();
+    private static ConsulResponse list(ConsulRequest request, List<Member> members) {
+        var list = ConsulJson.array();
         for (Member member : members) {
             int colon = member.getRaftEndpoint().lastIndexOf(':');
             ObjectNode json = list.addObject()
@@ -90,43 +98,43 @@ final class StatusRoutes {
                     .put("Port", Integer.parseInt(member.getRaftEndpoint().substring(colon + 1)));
             json.putObject("Tags")
                     .put("role", "consul")
-                    .put("dc", ask.datacenter())
+                    .put("dc", request.datacenter())
                     .put("build", VERSION);
             // Serf's member status: 1 is alive, 4 is failed.
             json.put("Status", member.getReachable() ? 1 : 4);
         }
-        return Answer.json(list);
+        return ConsulResponse.json(list);
     }
 
     /** Every calling host is shown as a separate node, as if an agent ran there. */
-    private static CompletableFuture<Answer> self(Ask ask) {
-        ObjectNode json = Json.object();
+    private static CompletableFuture<ConsulResponse> self(ConsulRequest request) {
+        ObjectNode json = ConsulJson.object();
         json.putObject("Config")
-                .put("Datacenter", ask.datacenter())
-                .put("PrimaryDatacenter", ask.datacenter())
-                .put("NodeName", ask.from())
-                .put("NodeID", Nodes.id(ask.from()))
+                .put("Datacenter", request.datacenter())
+                .put("PrimaryDatacenter", request.datacenter())
+                .put("NodeName", request.callerAddress())
+                .put("NodeID", Nodes.id(request.callerAddress()))
                 .put("Revision", "")
                 .put("Server", true)
                 .put("Version", VERSION);
-        json.putObject("DebugConfig").put("Datacenter", ask.datacenter()).put("NodeName", ask.from());
+        json.putObject("DebugConfig").put("Datacenter", request.datacenter()).put("NodeName", request.callerAddress());
         ObjectNode member = json.putObject("Member")
-                .put("Name", ask.from())
-                .put("Addr", ask.from())
+                .put("Name", request.callerAddress())
+                .put("Addr", request.callerAddress())
                 .put("Port", 8301)
                 .put("Status", 1);
-        member.putObject("Tags").put("role", "node").put("dc", ask.datacenter());
+        member.putObject("Tags").put("role", "node").put("dc", request.datacenter());
         json.putObject("Meta");
         ObjectNode stats = json.putObject("Stats");
         stats.putObject("build").put("version", VERSION);
         stats.putObject("consul").put("server", "true").put("known_datacenters", "1");
         // The route is public, so a caller without a valid credential gets the response without the Raft state.
-        return ask.backend().permissions(ask).handle((permissions, failure) -> {
-            if (failure == null && LocalMember.maySeeCluster(permissions)) {
-                ask.member().stats().forEach((section, values) -> stats.withObjectProperty(section)
-                        .setAll(Json.object(new TreeMap<>(values))));
+        return request.backend().permissions(request).handle((permissions, failure) -> {
+            if (failure == null && LocalLockState.maySeeCluster(permissions)) {
+                request.member().stats().forEach((section, values) -> stats.withObjectProperty(section)
+                        .setAll(ConsulJson.object(new TreeMap<>(values))));
             }
-            return Answer.json(json);
+            return ConsulResponse.json(json);
         });
     }
 }

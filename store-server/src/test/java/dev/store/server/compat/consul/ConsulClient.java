@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A test client for Consul's HTTP API. */
-final class ConsulClient {
+public final class ConsulClient {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client =
@@ -21,7 +21,7 @@ final class ConsulClient {
     private final String url;
     private final String token;
 
-    ConsulClient(int port) {
+    public ConsulClient(int port) {
         this(port, "");
     }
 
@@ -35,8 +35,8 @@ final class ConsulClient {
         url = "http://127.0.0.1:" + port + "/v1/";
     }
 
-    record Answer(int status, String body, long index) {
-        JsonNode json() {
+    public record Response(int status, String body, long index) {
+        public JsonNode json() {
             try {
                 return JSON.readTree(body);
             } catch (IOException e) {
@@ -52,37 +52,37 @@ final class ConsulClient {
                 .build();
     }
 
-    private static Answer answer(HttpResponse<String> response) {
-        return new Answer(
+    private static Response toResponse(HttpResponse<String> response) {
+        return new Response(
                 response.statusCode(),
                 response.body(),
                 response.headers().firstValueAsLong("X-Consul-Index").orElse(0));
     }
 
-    Answer get(String path) {
+    public Response get(String path) {
         return send("GET", path, "");
     }
 
-    Answer put(String path, String body) {
+    public Response put(String path, String body) {
         return send("PUT", path, body);
     }
 
-    Answer delete(String path) {
+    public Response delete(String path) {
         return send("DELETE", path, "");
     }
 
-    Answer send(String method, String path, String body) {
-        return later(method, path, body).join();
+    public Response send(String method, String path, String body) {
+        return getAsync(method, path, body).join();
     }
 
     /** Sends a GET request without waiting for the response, for blocking queries. */
-    CompletableFuture<Answer> later(String path) {
-        return later("GET", path, "");
+    public CompletableFuture<Response> getAsync(String path) {
+        return getAsync("GET", path, "");
     }
 
-    private CompletableFuture<Answer> later(String method, String path, String body) {
+    private CompletableFuture<Response> getAsync(String method, String path, String body) {
         return client.sendAsync(request(method, path, body), BodyHandlers.ofString())
                 .orTimeout(20, TimeUnit.SECONDS)
-                .thenApply(ConsulClient::answer);
+                .thenApply(ConsulClient::toResponse);
     }
 }

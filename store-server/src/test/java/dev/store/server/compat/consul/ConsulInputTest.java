@@ -3,7 +3,7 @@ package dev.store.server.compat.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.store.server.compat.consul.ConsulClient.Answer;
+import dev.store.server.compat.consul.ConsulClient.Response;
 import dev.store.server.testing.OneNode;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,12 +21,12 @@ class ConsulInputTest extends OneNode {
     }
 
     private String register(String form) {
-        Answer answer = consul.put("agent/service/register", form);
-        return answer.status() + " " + answer.body();
+        Response response = consul.put("agent/service/register", form);
+        return response.status() + " " + response.body();
     }
 
     @Test
-    void anIndexThatIsForgottenChangesNothing() {
+    void aCasWithAnEmptyIndexChangesNothing() {
         consul.put(key, "1");
 
         for (String forgotten : List.of("?cas=", "?cas", "?flags=")) {
@@ -37,7 +37,7 @@ class ConsulInputTest extends OneNode {
     }
 
     @Test
-    void theLongestKeyMayBeWrittenInPercentSigns() {
+    void theLongestKeyMayBePercentEncoded() {
         String longest = "kv/" + "%C3%BC".repeat(2_041);
 
         assertThat(consul.put(longest + "?flags=1", "1").body()).isEqualTo("true");
@@ -57,7 +57,7 @@ class ConsulInputTest extends OneNode {
     }
 
     @Test
-    void nullsSayNothing() {
+    void nullFieldsCountAsAbsent() {
         assertThat(register("{\"Name\":\"" + name()
                         + "\",\"ID\":null,\"Tags\":[null,\"a\"],\"Meta\":{\"b\":null},\"Port\":null,\"Check\":null,"
                         + "\"Checks\":null,\"Weights\":null,\"Connect\":null}"))
@@ -66,7 +66,7 @@ class ConsulInputTest extends OneNode {
     }
 
     @Test
-    void whatIsWrongIsToldInALineThatShowsIt() {
+    void invalidInputGetsAOneLineErrorWithTheValue() {
         assertThat(register("[]")).isEqualTo("400 Request decode failed: [] (expected: object)");
         assertThat(register("{\"Name\":\"a\",\"Port\":\"80\"}"))
                 .isEqualTo("400 Request decode failed: Port: \"80\" (expected: int)");
@@ -84,15 +84,15 @@ class ConsulInputTest extends OneNode {
     }
 
     @Test
-    void aServiceThatNobodyCanRegisterHasNoInstances() {
+    void anInvalidServiceNameHasNoInstances() {
         for (String service : List.of("my%20service", "a/b", "%C3%BC", "x".repeat(200))) {
-            Answer answer = consul.get("health/service/" + service);
+            Response response = consul.get("health/service/" + service);
 
-            assertThat(answer.body()).as(service).isEqualTo("[]");
+            assertThat(response.body()).as(service).isEqualTo("[]");
             // A blocking query must wait, or the client would poll in a tight loop.
-            assertThat(consul.get("health/service/" + service + "?wait=20ms&index=" + answer.index())
+            assertThat(consul.get("health/service/" + service + "?wait=20ms&index=" + response.index())
                             .index())
-                    .isEqualTo(answer.index());
+                    .isEqualTo(response.index());
             assertThat(consul.get("catalog/service/" + service).body()).isEqualTo("[]");
             assertThat(consul.get("health/checks/" + service).body()).isEqualTo("[]");
         }

@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul;
 
+import dev.store.server.compat.consul.request.ConsulRoutes;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

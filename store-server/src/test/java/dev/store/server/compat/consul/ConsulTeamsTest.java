@@ -11,7 +11,8 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Quota;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
-import dev.store.server.compat.consul.ConsulClient.Answer;
+import dev.store.server.compat.consul.ConsulClient.Response;
+import dev.store.server.compat.consul.protocol.PercentDecoder;
 import dev.store.server.testing.RawHttp;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
@@ -38,16 +39,16 @@ class ConsulTeamsTest {
     private static final AccessKind SERVICES = AccessKind.ACCESS_KIND_SERVICES;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
-    private static TestRights rights;
+    private static TestRights permissions;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+        cluster = TestCluster.start(directory, 3, Map.of());
         // The tests restart another member.
-        rights = TestRights.enforce(cluster.node(0))
+        permissions = TestRights.enforce(cluster.node(0))
                 .role("sessions", grant(KEYS, prefix(".consul/session/"), READ, WRITE))
                 .role(
                         "a",
@@ -119,7 +120,7 @@ class ConsulTeamsTest {
         ok(a.put("catalog/register", node + ",\"Service\":{\"Service\":\"a-db\"},\"Check\":{\"Name\":\"down\"}}"));
         assertThat(a.get("health/service/a-db?passing").json()).isEmpty();
 
-        List<Answer> refused = List.of(
+        List<Response> refused = List.of(
                 a.put("catalog/register", node + ",\"Check\":{\"Name\":\"down\"}}"),
                 a.put("agent/maintenance?enable=true", ""),
                 a.put("agent/check/register", "{\"Name\":\"down\",\"TTL\":\"1h\"}"),
@@ -127,7 +128,7 @@ class ConsulTeamsTest {
                         "agent/service/register",
                         "{\"Name\":\"a-alias\",\"Check\":{\"AliasNode\":\"rack\",\"AliasService\":\"b-db\"}}"));
 
-        assertThat(refused).extracting(Answer::status).containsOnly(403);
+        assertThat(refused).extracting(Response::status).containsOnly(403);
         ok(a.put(
                 "agent/service/register",
                 "{\"Name\":\"a-alias\",\"Check\":{\"AliasNode\":\"rack\",\"AliasService\":\"a-db\"}}"));
@@ -140,8 +141,8 @@ class ConsulTeamsTest {
         register(as("a", 0), "a-secret", "app-8080");
 
         for (String path : List.of("agent/service/app-8080", "agent/health/service/id/app-8080")) {
-            Answer anonymous = new ConsulClient(cluster.node(0).server().clientPort()).get(path);
-            Answer other = as("b", 0).get(path);
+            Response anonymous = new ConsulClient(cluster.node(0).server().clientPort()).get(path);
+            Response other = as("b", 0).get(path);
             assertThat(List.of(anonymous.status(), other.status())).containsExactly(403, 404);
             assertThat(anonymous.body() + other.body()).doesNotContain("a-secret");
         }
@@ -163,10 +164,10 @@ class ConsulTeamsTest {
                     .asText();
             isTrue(exact.put("kv/a/db", "1"));
             isTrue(exact.put("kv/a/db?flags=7&acquire=" + session, "2"));
-            Answer held = ok(exact.get("kv/a/db"));
+            Response held = ok(exact.get("kv/a/db"));
             assertThat(held.body()).contains("\"Flags\":7", session);
 
-            CompletableFuture<Answer> waiting = exact.later("kv/a/db?index=" + held.index());
+            CompletableFuture<Response> waiting = exact.getAsync("kv/a/db?index=" + held.index());
             isTrue(exact.put("session/destroy/" + session, ""));
             assertThat(ok(waiting.join()).body()).doesNotContain(session);
             ok(exact.put("txn", "[{\"KV\":{\"Verb\":\"get\",\"Key\":\"a/db\"}}]"));
@@ -270,14 +271,14 @@ class ConsulTeamsTest {
         isTrue(root.put("kv/a%EF%BF%BDb", "1"));
 
         // Bytes that the client did not escape.
-        assertThatThrownBy(() -> Percent.path("aÿb")).hasMessageContaining("UTF-8");
+        assertThatThrownBy(() -> PercentDecoder.path("aÿb")).hasMessageContaining("UTF-8");
         assertThat(new RawHttp(cluster.node(0)).answer("PUT", "/v1/kv/grün", "root", "1"))
                 .contains(" 200 ");
         ok(root.get("kv/gr%C3%BCn"));
     }
 
     private static void limit(Quota.Builder quota) {
-        var unused = QuotasGrpc.newBlockingStub(rights.as("root"))
+        var unused = QuotasGrpc.newBlockingStub(permissions.as("root"))
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("full")
                         .setQuota(quota)
@@ -301,13 +302,13 @@ class ConsulTeamsTest {
                 .asText();
     }
 
-    private static Answer ok(Answer answer) {
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer;
+    private static Response ok(Response response) {
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response;
     }
 
-    private static void isTrue(Answer answer) {
-        assertThat(answer.body()).isEqualTo("true");
+    private static void isTrue(Response response) {
+        assertThat(response.body()).isEqualTo("true");
     }
 
     private static KeySelector prefix(String prefix) {

@@ -57,7 +57,7 @@ class ConsulTokensTest extends OneNode {
     }
 
     @Test
-    void aTokenOpensWhatItsRolesOpen() {
+    void aTokenHasThePermissionsOfItsRoles() {
         String token = secured();
         int port = node().server().clientPort();
         ConsulClient nobody = new ConsulClient(port);

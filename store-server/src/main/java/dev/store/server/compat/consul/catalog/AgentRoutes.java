@@ -1,0 +1,213 @@
+package dev.store.server.compat.consul.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import com.linecorp.armeria.common.HttpData;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.compat.consul.filter.ConsulFilter;
+import dev.store.server.compat.consul.filter.FilterType;
+import dev.store.server.compat.consul.model.ConsulCheckJson;
+import dev.store.server.compat.consul.model.ConsulInstanceJson;
+import dev.store.server.compat.consul.model.Nodes;
+import dev.store.server.compat.consul.model.StoredFields;
+import dev.store.server.compat.consul.protocol.ConsulException;
+import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.compat.consul.protocol.ConsulResponse;
+import dev.store.server.compat.consul.request.ConsulBackend;
+import dev.store.server.compat.consul.request.ConsulPermissions;
+import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.compat.consul.request.ConsulRoutes;
+import dev.store.server.compat.consul.request.InstanceIdLookup;
+import dev.store.server.compat.consul.request.ServiceReads;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The routes below {@code /v1/agent/} that show the services and checks of the caller's host. */
+public final class AgentRoutes {
+    private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
+    private static final Duration HASH_WAIT_MAX = Duration.ofMinutes(10);
+    private static final int HASH_CHARACTERS = 16;
+
+    /** The health states, from best to worst. */
+    private static final List<String> STATES = List.of("passing", "warning", "critical", "maintenance");
+
+    private final RecentOutputs outputs = new RecentOutputs();
+
+    public void add(ConsulRoutes routes) {
+        new AgentWrites(outputs).add(routes);
+        routes.get("agent/services", AgentRoutes::services)
+                .get("agent/checks", this::checks)
+                .get("agent/service/", request -> {
+                    Duration wait = request.params().duration("wait");
+                    Duration bounded =
+                            wait == null || wait.isZero() || wait.compareTo(HASH_WAIT_MAX) > 0 ? HASH_WAIT_MAX : wait;
+                    return service(request, System.nanoTime() + bounded.toNanos());
+                })
+                .get("agent/health/service/id/", this::healthOfId)
+                .get("agent/health/service/name/", this::healthOfName);
+    }
+
+    /** The instances of the caller's host that the caller may read. */
+    private static CompletableFuture<List<InstanceState>> ownInstances(ConsulRequest request, ConsulPermissions permissions) {
+        return ServiceReads.some(
+                        request,
+                        request.readOptions(),
+                        permissions,
+                        state -> InstanceIdLookup.isOwn(state, request.callerAddress())
+                                && permissions.allows(READ, state.getInstance().getService()))
+                .thenApply(ServiceReads.Result::instances);
+    }
+
+    private static CompletableFuture<ConsulResponse> services(ConsulRequest request) {
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
+        return request.backend()
+                .requireSomeService(request)
+                .thenCompose(permissions -> ownInstances(request, permissions))
+                .thenApply(ownInstances -> byId(ownInstances, "ID", () -> ownInstances.stream()
+                        .map(state -> new ConsulInstanceJson(state, request.datacenter()).agentService())
+                        .filter(filter)));
+    }
+
+    private CompletableFuture<ConsulResponse> checks(ConsulRequest request) {
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
+        return request.backend().requireSomeService(request).thenCompose(permissions -> ownInstances(request, permissions)
+                .thenApply(ownInstances -> {
+                    KnownInstance node = request.backend().services().node(permissions.namespace(), request.callerAddress());
+                    List<InstanceState> owners = new ArrayList<>(ownInstances);
+                    if (node != null && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
+                        owners.add(node.state());
+                    }
+                    return byId(ownInstances, "CheckID", () -> owners.stream()
+                            .flatMap(state -> outputs.checks(permissions.namespace(), state).stream())
+                            .filter(check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK))
+                            .filter(filter));
+                }));
+    }
+
+    private static ConsulResponse byId(List<InstanceState> instances, String field, Supplier<Stream<ObjectNode>> objects) {
+        return ConsulResponse.json(ServiceReads.estimatedBytes(instances), () -> {
+            ObjectNode json = ConsulJson.object();
+            objects.get().forEach(object -> json.set(object.path(field).asText(), object));
+            return json;
+        });
+    }
+
+    /** An instance, and a revision up to which it is known to be current. */
+    private record InstanceAtRevision(InstanceState state, long revision) {}
+
+    private static CompletableFuture<InstanceAtRevision> read(ConsulRequest request) {
+        String id = request.name("service ID");
+        ConsulBackend backend = request.backend();
+        return backend.requireSomeService(request)
+                .thenCompose(permissions -> backend.instanceLookup(request, permissions))
+                .thenCompose(lookup -> {
+                    InstanceState state = lookup.service(id, READ).state();
+                    return backend.requireService(request, READ, state.getInstance().getService())
+                            .thenApply(allowed -> new InstanceAtRevision(state, lookup.revision()));
+                });
+    }
+
+    /** With {@code ?hash=}, waits until the definition no longer has that hash. */
+    private static CompletableFuture<ConsulResponse> service(ConsulRequest request, long deadlineNanos) {
+        return read(request).thenCompose(found -> {
+            ObjectNode json = new ConsulInstanceJson(found.state, request.datacenter()).agentService();
+            String hash = Hashing.sha256()
+                    .hashBytes(ConsulJson.write(json, false))
+                    .toString()
+                    .substring(0, HASH_CHARACTERS);
+            long leftNanos = deadlineNanos - System.nanoTime();
+            if (leftNanos <= 0 || !hash.equals(request.params().text("hash"))) {
+                return ConsulResponse.json(json.put("ContentHash", hash))
+                        .header("x-consul-contenthash", hash)
+                        .completed();
+            }
+            CompletableFuture<Long> changed = new CompletableFuture<>();
+            var timer = request.context().eventLoop().schedule(() -> changed.complete(0L), leftNanos, TimeUnit.NANOSECONDS);
+            ServiceReads.changes(request, found.state.getInstance().getService()).start(found.revision, changed);
+            return changed.whenComplete((revision, failure) -> timer.cancel(false))
+                    .thenCompose(revision -> service(request, deadlineNanos));
+        });
+    }
+
+    private CompletableFuture<ConsulResponse> healthOfId(ConsulRequest request) {
+        return read(request).handle((found, failure) -> {
+            if (failure == null) {
+                ObjectNode json = health(request, found.state);
+                return withStatus(request, json, json.path("AggregatedStatus").asText());
+            }
+            ConsulException error = ConsulException.of(failure);
+            if (error.status() != 404) {
+                throw error;
+            }
+            ObjectNode none = ConsulJson.object().put("AggregatedStatus", "critical");
+            return withStatus(request, none.putNull("Service").putNull("Checks"), "ServiceId " + request.pathSuffix() + " not found");
+        });
+    }
+
+    /** A caller whose host has no instance, such as a load balancer, gets those of all hosts. */
+    private CompletableFuture<ConsulResponse> healthOfName(ConsulRequest request) {
+        String name = request.name("service name");
+        return ServiceReads.exactly(request, name).thenApply(found -> {
+            List<InstanceState> all = found.instances().stream()
+                    .filter(state -> !StoredFields.source(state.getInstance()).equals(StoredFields.CATALOG))
+                    .toList();
+            List<InstanceState> ownInstances = all.stream()
+                    .filter(state -> InstanceIdLookup.isOwn(state, request.callerAddress()))
+                    .toList();
+            List<ObjectNode> list = (ownInstances.isEmpty() ? all : ownInstances)
+                    .stream().map(state -> health(request, state)).toList();
+            String status = list.isEmpty()
+                    ? "ServiceName " + request.pathSuffix() + " Not Found"
+                    : worst(list.stream()
+                            .map(each -> each.path("AggregatedStatus").asText()));
+            return withStatus(request, ConsulJson.array().addAll(list), status);
+        });
+    }
+
+    private ObjectNode health(ConsulRequest request, InstanceState state) {
+        List<ObjectNode> checks = new ArrayList<>(outputs.checks(ConsulBackend.namespace(request), state));
+        if (state.hasNode()) {
+            checks.addAll(outputs.checks(ConsulBackend.namespace(request), state.getNode()));
+        }
+        String status = state.getInstance().getDraining() ? "maintenance" : ConsulCheckJson.statusName(state.getStatus());
+        ObjectNode json = ConsulJson.object()
+                .put("AggregatedStatus", status)
+                .set("Service", new ConsulInstanceJson(state, request.datacenter()).agentService());
+        json.putArray("Checks").addAll(checks);
+        return json;
+    }
+
+    private static String worst(Stream<String> states) {
+        return states.max(Comparator.comparingInt(STATES::indexOf)).orElseThrow();
+    }
+
+    /**
+     * Builds a health response whose HTTP status reflects the state.
+     *
+     * @param reason one of {@link #STATES}, or a message that says what was not found
+     */
+    private static ConsulResponse withStatus(ConsulRequest request, JsonNode json, String reason) {
+        int status =
+                switch (reason) {
+                    case "passing" -> 200;
+                    case "warning" -> 429;
+                    case "critical", "maintenance" -> 503;
+                    default -> 404;
+                };
+        boolean text = request.params().text("format").equals("text")
+                || request.context().request().headers().get("accept", "").startsWith("text/plain");
+        return (text ? ConsulResponse.bytes(HttpData.ofUtf8(reason)) : ConsulResponse.json(json))
+                .status(status)
+                .header("x-consul-reason", status == 404 ? "not found" : reason);
+    }
+}

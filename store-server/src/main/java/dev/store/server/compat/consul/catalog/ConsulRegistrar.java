@@ -1,0 +1,156 @@
+package dev.store.server.compat.consul.catalog;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AliasCheck;
+import dev.store.api.v1.Check;
+import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceOrBuilder;
+import dev.store.api.v1.InstanceRef;
+import dev.store.server.compat.consul.model.CatalogNode;
+import dev.store.server.compat.consul.model.StoredFields;
+import dev.store.server.compat.consul.protocol.ConsulException;
+import dev.store.server.compat.consul.request.ConsulPermissions;
+import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.compat.consul.request.InstanceIdLookup;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Makes the registry writes of one request, with optimistic concurrency. The writes are computed from a linearizable
+ * read, and the request is retried if an instance changes between that read and its write.
+ *
+ * @param upgraded whether all members support node records and per-check options
+ */
+public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, boolean upgraded) {
+    /** One of the writers that compete for an instance wins each round. */
+    private static final int ATTEMPTS = 32;
+
+    /** Runs a write once the caller is authorized, and retries it after a conflict. */
+    static CompletableFuture<?> run(
+            ConsulRequest request, CompletableFuture<ConsulPermissions> authorized, Function<ConsulRegistrar, CompletableFuture<?>> write) {
+        return authorized.thenCompose(permissions -> request.backend()
+                .isUpgraded(request)
+                .thenCompose(upgraded -> attempt(
+                        () -> request.backend()
+                                .instanceLookup(request, permissions)
+                                .thenCompose(lookup -> write.apply(new ConsulRegistrar(request, lookup, upgraded))),
+                        1)));
+    }
+
+    private static CompletableFuture<Void> attempt(Supplier<CompletableFuture<?>> write, int number) {
+        return write.get().<Void>thenApply(done -> null).exceptionallyCompose(failure -> {
+            if (!isConflict(failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return number < ATTEMPTS
+                    ? attempt(write, number + 1)
+                    : CompletableFuture.failedFuture(new ConsulException(
+                            429,
+                            "the service or node was changed by " + ATTEMPTS + " other requests meanwhile; try again"));
+        });
+    }
+
+    private static boolean isConflict(Throwable failure) {
+        if (GrpcErrors.unwrap(failure) instanceof ConsulException) {
+            return false;
+        }
+        ErrorCode code = GrpcErrors.fromGrpc(failure).code();
+        return code == ErrorCode.VERSION_CONFLICT || code == ErrorCode.INSTANCE_NOT_FOUND;
+    }
+
+    /** Runs steps one after the other, and stops at the first that fails. */
+    static <T> CompletableFuture<?> inSequence(Collection<T> items, Function<T, CompletableFuture<?>> step) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        for (T item : items) {
+            done = done.thenCompose(before -> step.apply(item));
+        }
+        return done;
+    }
+
+    /** An edit of a node's record, which is created if the node has none. */
+    InstanceEdit editNode(CatalogNode node) {
+        KnownInstance record = lookup.record(node.name());
+        return record != null ? InstanceEdit.of(record) : InstanceEdit.replacing(recordOf(node), List.of());
+    }
+
+    public static Instance recordOf(CatalogNode node) {
+        InstanceRef ref = Instances.nodeRef(node.name());
+        Instance.Builder record = Instance.newBuilder()
+                .setService(ref.getService())
+                .setNode(ref.getNode())
+                .setId(ref.getId())
+                .setHost(node.name())
+                .setAddress(node.address())
+                .setDeregisterAfterMs(0)
+                .putAdapterFields(StoredFields.SOURCE, node.agent() ? StoredFields.AGENT : StoredFields.CATALOG);
+        if (!node.details().isMissingNode()) {
+            record.putAdapterFields(StoredFields.NODE, node.details().toString());
+        }
+        return record.build();
+    }
+
+    CompletableFuture<?> write(InstanceEdit edit) {
+        edit.replaceChecks(check -> check.hasAlias() ? withReadableTarget(check, edit) : check);
+        return request.call(DiscoveryGrpc.getRegisterMethod(), edit.request(request.namespace(), upgraded));
+    }
+
+    /**
+     * An alias that may refer to any service needs read permission on all services. For other callers, the alias is
+     * tied to the service that has the id now.
+     */
+    private Check withReadableTarget(Check check, InstanceEdit edit) {
+        AliasCheck alias = check.getAlias();
+        if (!alias.getService().isEmpty() || lookup.permissions().mayReadAllServices()) {
+            return check;
+        }
+        InstanceOrBuilder owner = edit.instance();
+        String own = owner.getHost().isEmpty() ? owner.getNode() : owner.getHost();
+        return lookup.on(alias.getHost().isEmpty() ? own : alias.getHost()).stream()
+                .map(KnownInstance::registered)
+                .filter(target -> target.getId().equals(alias.getId()))
+                .findFirst()
+                .map(target -> check.toBuilder()
+                        .setAlias(alias.toBuilder().setService(target.getService()))
+                        .build())
+                .orElse(check);
+    }
+
+    CompletableFuture<?> removeCheck(KnownInstance owner, String id) {
+        InstanceEdit edit = InstanceEdit.of(owner);
+        edit.removeChecks(id::equalsIgnoreCase);
+        return write(edit);
+    }
+
+    /** Removes a check from its other owners on the node, because check ids are unique on a node. */
+    CompletableFuture<?> removeCheckElsewhere(String node, String id, InstanceOrBuilder owner) {
+        return inSequence(
+                Stream.concat(Stream.ofNullable(lookup.record(node)), lookup.on(node).stream())
+                        .filter(known -> lookup.mayWrite(known) && InstanceIdLookup.defines(known, id))
+                        .filter(known ->
+                                !StoredFields.source(known.registered()).isEmpty())
+                        .filter(known -> Instances.isNode(known.registered())
+                                ? !owner.getService().equals(Instances.NODES)
+                                : owner.getService().equals(Instances.NODES)
+                                        || !known.registered().getId().equals(owner.getId()))
+                        .toList(),
+                known -> removeCheck(known, id));
+    }
+
+    CompletableFuture<?> deregister(KnownInstance known) {
+        return request.call(
+                DiscoveryGrpc.getDeregisterMethod(),
+                DeregisterRequest.newBuilder()
+                        .setNamespace(request.namespace())
+                        .setRef(Instances.ref(known.registered()))
+                        .build());
+    }
+}

@@ -1,0 +1,272 @@
+package dev.store.server.compat.consul.request;
+
+import com.google.common.net.HostAndPort;
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.authz.LeaseAccess;
+import dev.store.raft.keyspace.request.Requests;
+import dev.store.raft.lease.LeaseState;
+import dev.store.server.compat.consul.model.CompanionKeys;
+import dev.store.server.compat.consul.model.SessionId;
+import dev.store.server.core.grpc.ShownLeases;
+import dev.store.server.core.http.Calls;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.NewestLevel;
+import dev.store.server.core.records.RecordCommand;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Gives route handlers the data that no call on behalf of the caller can: the caller's permissions, and this member's
+ * view of services, keys and leases.
+ *
+ * <p>For example, Consul's clients name an instance by its id alone, so it must be looked up among services that the
+ * caller may not list. A route must filter this data by {@link ConsulPermissions} before it returns any of it. Futures for a
+ * request complete on the request's event loop.
+ */
+public final class ConsulBackend {
+    /** The service under which Consul lists its servers. */
+    static final String MEMBERS = "consul";
+
+    private static final Caller JOB = Caller.job("consul");
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private final Calls calls;
+    private final Core core;
+    private final KnownServices services;
+    private final NewestLevel level;
+    private final DeregisteredIds deregistered = new DeregisteredIds();
+
+    public ConsulBackend(Calls calls, Core core, KnownServices services) {
+        this.calls = calls;
+        this.core = core;
+        this.services = services;
+        this.level = new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
+    }
+
+    public Calls calls() {
+        return calls;
+    }
+
+    /** The namespace of a request, never empty; fails if it is not a valid name. */
+    public static String namespace(ConsulRequest request) {
+        return Requests.namespace(request.namespace());
+    }
+
+    /** The caller's permissions. This checks none, so the route must go on to make an authorized call. */
+    public CompletableFuture<ConsulPermissions> permissions(ConsulRequest request) {
+        if (core.gate().table().mode() == AccessMode.ACCESS_MODE_OFF) {
+            Caller anonymous = Caller.anonymous(request.callerAddress(), Caller.STORE).in(request.namespace());
+            return CompletableFuture.completedFuture(new ConsulPermissions(anonymous, PermissionSet.ALL, PermissionSet.ALL));
+        }
+        return permissions(request, calls.identify(request.context()));
+    }
+
+    /** Fails unless the caller has a permission on at least one service of the namespace. */
+    public CompletableFuture<ConsulPermissions> requireSomeService(ConsulRequest request) {
+        String namespace = namespace(request);
+        return authorize(request, (permissions, caller) -> permissions.requireSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
+    }
+
+    /** Fails unless the caller may perform the action on the service. */
+    public CompletableFuture<ConsulPermissions> requireService(ConsulRequest request, AccessAction action, String service) {
+        RequiredPermission demand =
+                new RequiredPermission(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.of(service));
+        return authorize(request, (permissions, caller) -> permissions.require(demand));
+    }
+
+    /** Fails unless the caller may read all services of the namespace. */
+    public CompletableFuture<ConsulPermissions> requireAllServices(ConsulRequest request) {
+        RequiredPermission all = RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.ALL);
+        return authorize(request, (permissions, caller) -> permissions.require(all));
+    }
+
+    /** Fails if one of the sessions belongs to another team. Call it after a linearizable read, so that this member knows them. */
+    public CompletableFuture<?> requireOwnSessions(ConsulRequest request, List<SessionId> sessions) {
+        if (sessions.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String namespace = namespace(request);
+        return authorize(request, (permissions, caller) -> {
+            LeaseAccess access = LeaseAccess.of(core.gate().table(), caller.principal(), permissions);
+            for (SessionId session : sessions) {
+                LeaseState lease = core.replica().lease(session.lease()).orElse(null);
+                if (lease != null && lease.namespace().equals(namespace) && access.isForeign(lease)) {
+                    throw access.foreign(lease);
+                }
+            }
+        });
+    }
+
+    private CompletableFuture<ConsulPermissions> authorize(ConsulRequest request, BiConsumer<PermissionSet, Caller> check) {
+        return permissions(request, calls.admit(request.context(), check));
+    }
+
+    private CompletableFuture<ConsulPermissions> permissions(ConsulRequest request, CompletableFuture<Caller> sender) {
+        return request.onEventLoop(sender).thenApply(admitted -> {
+            AccessTable table = core.gate().table();
+            Caller caller = admitted.in(request.namespace());
+            PermissionSet granted = table.mode() == AccessMode.ACCESS_MODE_OFF ? PermissionSet.ALL : table.permissions(caller);
+            return new ConsulPermissions(caller, granted, table.effectivePermissions(caller));
+        });
+    }
+
+    /** Completes with the revision of the service view, once the view is as fresh as the options require. */
+    CompletableFuture<Long> awaitFresh(ConsulRequest request, ReadOptions read) {
+        return request.onEventLoop(core.records().fresh(read));
+    }
+
+    /** This member's view of services. A route must filter it by the caller's permissions. */
+    public KnownServices services() {
+        return services;
+    }
+
+    /** Finds instances for a caller, after a linearizable read. */
+    public CompletableFuture<InstanceIdLookup> instanceLookup(ConsulRequest request, ConsulPermissions permissions) {
+        return awaitFresh(request, ReadOptions.getDefaultInstance())
+                .thenApply(revision -> new InstanceIdLookup(services, permissions, request.callerAddress(), revision, deregistered));
+    }
+
+    /** Whether all members support node records and per-check options. */
+    public CompletableFuture<Boolean> isUpgraded(ConsulRequest request) {
+        return request.onEventLoop(level.isReached());
+    }
+
+    /** The entries of those keys that exist, by key, from one linearizable read. */
+    public CompletableFuture<Map<ByteString, KeyValue>> read(ConsulRequest request, List<ByteString> keys) {
+        Scope scope = Scope.user(namespace(request));
+        return request.onEventLoop(core.reads().large(ReadOptions.getDefaultInstance(), view -> {
+            Map<ByteString, KeyValue> found = new HashMap<>();
+            keys.forEach(key ->
+                    view.get(scope.key(key), 0).ifPresent(stored -> found.put(key, stored.toKeyValue(key, true))));
+            return found;
+        }));
+    }
+
+    /** Filters out the keys of other teams' sessions, except for sessions that hold a key that the caller may read. */
+    public CompletableFuture<List<KeyValue>> visibleSessions(ConsulRequest request, List<KeyValue> sessions) {
+        return permissions(request)
+                .thenCompose(permissions -> permissions.mayReturn(CompanionKeys.prefix(ByteString.EMPTY))
+                        ? CompletableFuture.completedFuture(sessions)
+                        : request.onEventLoop(core.reads().large(LOCAL, view -> {
+                            ShownLeases shown = ShownLeases.to(permissions.caller(), core.replica());
+                            return sessions.stream()
+                                    .filter(session -> core.replica()
+                                            .lease(session.getLeaseId())
+                                            .filter(shown::isShown)
+                                            .isPresent())
+                                    .toList();
+                        })));
+    }
+
+    /** Whether this member knows a lease. */
+    public boolean hasLease(long leaseId) {
+        return core.replica().lease(leaseId).isPresent();
+    }
+
+    /** Grants a lease as an internal job, which is exempt from quotas. */
+    public CompletableFuture<?> grantBeyondQuota(ConsulRequest request, long leaseId, long ttlMs) {
+        return request.onEventLoop(core.records()
+                .commit(RecordCommand.by(JOB.in(request.namespace()))
+                        .grant(leaseId, ttlMs)
+                        .build()));
+    }
+
+    /**
+     * Revokes a lease that this request has granted, if no key is attached to it. If that fails, the lease expires by
+     * itself.
+     */
+    public void revokeIfEmpty(ConsulRequest request, long leaseId) {
+        if (core.replica()
+                .lease(leaseId)
+                .filter(lease -> lease.attachedKeys() == 0)
+                .isPresent()) {
+            var unused = core.records()
+                    .commit(RecordCommand.by(JOB.in(request.namespace()))
+                            .revoke(leaseId)
+                            .build());
+        }
+    }
+
+    /**
+     * The matching instances of the named services in this member's view, which has reached at least the given
+     * revision.
+     */
+    ServiceReads.Result find(
+            String namespace, long revision, Collection<String> names, Predicate<InstanceState> wanted) {
+        List<InstanceState> instances = new ArrayList<>();
+        long index = 0;
+        for (String name : names) {
+            KnownService service = services.service(namespace, name);
+            if (service != null) {
+                service.instances().stream().filter(wanted).forEach(instances::add);
+                index = Math.max(index, service.revision());
+            }
+        }
+        return new ServiceReads.Result(instances, List.of(), index, Math.max(revision, index));
+    }
+
+    /** The members of the cluster as the instances of {@link #MEMBERS}, at their Raft addresses. Only the default namespace has them. */
+    List<InstanceState> members(String namespace) {
+        if (!namespace.equals(Requests.namespace(""))) {
+            return List.of();
+        }
+        List<InstanceState> members = new ArrayList<>();
+        Set<String> hosts = new HashSet<>();
+        for (ReplicaInfo.MemberAddress member : core.replica().info().members()) {
+            HostAndPort raft = HostAndPort.fromString(member.raftEndpoint());
+            InstanceState.Builder state = InstanceState.newBuilder()
+                    .setInstance(Instance.newBuilder()
+                            .setService(MEMBERS)
+                            .setNode(raft.getHost())
+                            .setId(hosts.add(raft.getHost()) ? MEMBERS : MEMBERS + "-" + member.name())
+                            .setAddress(raft.getHost())
+                            .addPorts(Port.newBuilder().setNumber(raft.getPortOrDefault(0)))
+                            .putAdapterFields(Instances.CONSUL_ADDRESS, ""))
+                    .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                    .setCreateRevision(1)
+                    .setModRevision(1);
+            KnownInstance node = services.node(namespace, raft.getHost());
+            if (node != null) {
+                state.setNode(node.state())
+                        .setStatus(node.state().getStatus())
+                        .setDrainedByNode(node.registered().getDraining())
+                        .getInstanceBuilder()
+                        .setDraining(node.registered().getDraining());
+            }
+            members.add(state.build());
+        }
+        return members;
+    }
+}

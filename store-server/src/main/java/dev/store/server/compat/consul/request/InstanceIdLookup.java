@@ -1,0 +1,155 @@
+package dev.store.server.compat.consul.request;
+
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.compat.consul.model.CatalogNode;
+import dev.store.server.compat.consul.model.ConsulCheckJson;
+import dev.store.server.compat.consul.model.StoredFields;
+import dev.store.server.compat.consul.protocol.ConsulException;
+import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.KnownServices;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the instance that a caller means when it names only the id of a service or check, as Consul's clients do. That
+ * is the newest instance with the id on the caller's host. If the host has none, it is the only instance with the id
+ * that was not registered in the catalog. Instances of services on which the caller has no permission are ignored, so a
+ * foreign id looks like an unknown one.
+ *
+ * @param services this member's view, which has reached the revision of a linearizable read
+ * @param host the caller's address, which is the name of its node
+ */
+public record InstanceIdLookup(KnownServices services, ConsulPermissions permissions, String host, long revision, DeregisteredIds deregistered) {
+    private static final List<String> IMPLIED_CHECKS = List.of("service:", "_service_maintenance:");
+
+    public String namespace() {
+        return permissions.namespace();
+    }
+
+    public boolean mayWrite(KnownInstance known) {
+        return permissions.allows(
+                AccessAction.ACCESS_ACTION_WRITE, known.registered().getService());
+    }
+
+    /** The instances on a node that the caller may know of. */
+    public List<KnownInstance> on(String node) {
+        return services.onHost(namespace(), node).stream()
+                .filter(known -> permissions.mayKnowOf(known.registered().getService()))
+                .toList();
+    }
+
+    /** The record of a node; null if it has none. */
+    public @Nullable
+    KnownInstance record(String node) {
+        return services.node(namespace(), node);
+    }
+
+    /** A node as the caller can see it; null if there is none. The caller's own node always exists. */
+    public @Nullable
+    CatalogNode node(String name) {
+        CatalogNode found = CatalogNode.find(services, namespace(), name, permissions::mayKnowOf);
+        return found == null && name.equals(host) ? CatalogNode.ofHost(host) : found;
+    }
+
+    /** Whether the agent on a host would list an instance as its own. */
+    public static boolean isOwn(InstanceState state, String host) {
+        Instance instance = state.getInstance();
+        return switch (StoredFields.source(instance)) {
+            case StoredFields.AGENT -> Instances.host(instance).equals(host);
+            case StoredFields.CATALOG -> false;
+            default -> state.getFromAddress().equals(host) || instance.getNode().equals(host);
+        };
+    }
+
+    /** The instances that a registration at the agent replaces: those that the caller's host registered under the same id. */
+    public List<KnownInstance> predecessors(Instance instance) {
+        return withSameId(
+                instance, known -> isOwn(known.state(), host) && StoredFields.isFromAgent(known.registered()));
+    }
+
+    /** The instances that a registration in the catalog replaces. Other interfaces use one id in many services of a node. */
+    public List<KnownInstance> catalogPredecessors(Instance instance) {
+        return withSameId(
+                instance,
+                known -> Instances.host(known.registered()).equalsIgnoreCase(instance.getNode())
+                        && StoredFields.isFromConsul(known.registered()));
+    }
+
+    private List<KnownInstance> withSameId(Instance instance, Predicate<KnownInstance> same) {
+        InstanceRef ref = Instances.ref(instance);
+        return services.withId(namespace(), instance.getId()).stream()
+                .filter(known -> Instances.ref(known.registered()).equals(ref) || (mayWrite(known) && same.test(known)))
+                .toList();
+    }
+
+    /** The instance with an id; fails if there is none. The caller may lack the permission for the action. */
+    public KnownInstance service(String id, AccessAction action) {
+        return pick(services.withId(namespace(), id), action)
+                .orElseThrow(() -> ConsulException.notFound("Unknown service ID " + ConsulJson.quoteForError(id)
+                        + ". Ensure that the service ID is passed, not the service name."));
+    }
+
+    /** The instance or node record that has a check; fails if there is none. */
+    public KnownInstance ownerOf(String check) {
+        KnownInstance node = record(host);
+        // A caller that cannot change the node may have a check of the same id on its service.
+        Optional<KnownInstance> ofNode = Optional.ofNullable(node).filter(known -> has(known, check));
+        List<KnownInstance> candidates = anyWith(check);
+        return ofNode.filter(this::mayWrite)
+                .or(() -> pick(candidates, AccessAction.ACCESS_ACTION_WRITE)
+                        .filter(known -> ofNode.isEmpty() || isOwn(known.state(), host)))
+                .or(() -> ofNode)
+                .orElseThrow(() -> ConsulException.notFound("Unknown check ID " + ConsulJson.quoteForError(check)
+                        + ". Ensure that the check ID is passed, not the check name."));
+    }
+
+    private List<KnownInstance> anyWith(String check) {
+        Stream<KnownInstance> implied = IMPLIED_CHECKS.stream()
+                .filter(check::startsWith)
+                .flatMap(prefix -> services.withId(namespace(), check.substring(prefix.length())).stream())
+                .filter(known -> !defines(known, check) && has(known, check));
+        return Stream.concat(services.withCheck(namespace(), StoredFields.checkName(check)).stream(), implied)
+                .toList();
+    }
+
+    /** Whether Consul's API shows a check with this id, which may stand for heartbeats or maintenance. */
+    static boolean has(KnownInstance known, String check) {
+        return ConsulCheckJson.of(known.state()).stream()
+                .anyMatch(shown -> ConsulCheckJson.id(shown).equals(check));
+    }
+
+    public static boolean defines(KnownInstance known, String check) {
+        String name = StoredFields.checkName(check);
+        return known.registered().getChecksList().stream()
+                .anyMatch(each -> each.getName().equals(name));
+    }
+
+    private Optional<KnownInstance> pick(List<KnownInstance> candidates, AccessAction action) {
+        return among(candidates, service -> permissions.allows(action, service))
+                .or(() -> among(candidates, permissions::mayKnowOf));
+    }
+
+    private Optional<KnownInstance> among(List<KnownInstance> candidates, Predicate<String> visible) {
+        List<KnownInstance> matching = candidates.stream()
+                .filter(known -> !StoredFields.source(known.registered()).equals(StoredFields.CATALOG))
+                .filter(known -> visible.test(known.registered().getService()))
+                .toList();
+        Optional<KnownInstance> own = matching.stream()
+                .filter(known -> isOwn(known.state(), host))
+                .max(Comparator.comparingLong(known -> known.state().getModRevision()));
+        return own.isPresent() || matching.size() != 1
+                ? own
+                : Optional.of(matching.get(0))
+                        .filter(only -> !deregistered.contains(
+                                namespace(), host, only.registered().getId()));
+    }
+}

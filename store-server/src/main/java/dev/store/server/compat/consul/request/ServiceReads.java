@@ -1,0 +1,268 @@
+package dev.store.server.compat.consul.request;
+
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.ResolveRequest;
+import dev.store.api.v1.ServiceSummary;
+import dev.store.api.v1.WatchServicesRequest;
+import dev.store.api.v1.WatchServicesResponse;
+import dev.store.server.compat.consul.model.ConsulInstanceJson;
+import dev.store.server.compat.consul.model.ServiceDefinitionTranslator;
+import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.PermissionChecks;
+import dev.store.server.core.records.KnownService;
+import io.grpc.ClientCall;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Reads services for the Consul routes, and watches them for blocking queries. */
+public final class ServiceReads {
+
+    /**
+     * A version that practically no instance has, so that a resolve returns no instances. Any that it does return are
+     * ignored.
+     */
+    private static final String NO_VERSION = " none ";
+
+    private static final int CHECK_OVERHEAD_BYTES = 250;
+
+    private ServiceReads() {}
+
+    /**
+     * The result of a read.
+     *
+     * @param nodes the records of all nodes, if all instances were read
+     * @param index the revision of the last change of these services, including removals of instances
+     */
+    public record Result(List<InstanceState> instances, List<InstanceState> nodes, long index, long revision) {
+        /** The index for the response. It is not lower than the client's, unless the cluster has not reached that. */
+        public long index(long known) {
+            return Math.max(index, known <= revision ? known : 0);
+        }
+
+        public long estimatedBytes() {
+            return ServiceReads.estimatedBytes(instances) + ServiceReads.estimatedBytes(nodes);
+        }
+    }
+
+    /** The estimated size of the instances as JSON, in bytes. */
+    public static long estimatedBytes(List<InstanceState> instances) {
+        return instances.stream()
+                .mapToLong(state -> state.getSerializedSize()
+                        + ConsulInstanceJson.OVERHEAD_BYTES
+                        + (long) state.getChecksCount() * checkBytes(state.getInstance()))
+                .sum();
+    }
+
+    /** Each check repeats the tags of its service. */
+    private static int checkBytes(Instance instance) {
+        return CHECK_OVERHEAD_BYTES
+                + instance.getTagsList().stream().mapToInt(String::length).sum();
+    }
+
+    /** Whether a query for a name finds the registered instances of exactly one service. */
+    public static boolean isSingle(ConsulRequest request, String service) {
+        return otherSpellings(request, service).isEmpty() && !service.equalsIgnoreCase(ConsulBackend.MEMBERS);
+    }
+
+    private static List<String> otherSpellings(ConsulRequest request, String service) {
+        return request.backend().services().spellings(ConsulBackend.namespace(request), service).stream()
+                .filter(name -> !name.equals(service))
+                .toList();
+    }
+
+    /** All instances of the service with exactly this name, whatever their status. */
+    public static CompletableFuture<Result> exactly(ConsulRequest request, String service) {
+        return LargeBodies.gather(request.context(), () -> resolve(request, request.readOptions(), service));
+    }
+
+    /** For a {@link BlockingQueries.Query}: the instances of the services with this name in any letter case that the caller may read. */
+    public static CompletableFuture<Result> one(ConsulRequest request, ReadOptions read, String service) {
+        return resolve(request, read, service).thenCompose(found -> {
+            if (!ServiceDefinitionTranslator.isName(service) || isSingle(request, service)) {
+                return CompletableFuture.completedFuture(found);
+            }
+            return request.backend().permissions(request).thenApply(permissions -> {
+                Result all = request.backend()
+                        .find(
+                                permissions.namespace(),
+                                found.revision,
+                                request.backend().services().spellings(permissions.namespace(), service).stream()
+                                        .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
+                                        .toList(),
+                                state -> true);
+                all = service.equalsIgnoreCase(ConsulBackend.MEMBERS) ? withMembers(request, all) : all;
+                LargeBodies.need(request.context(), all.estimatedBytes());
+                return all;
+            });
+        });
+    }
+
+    private static Result withMembers(ConsulRequest request, Result found) {
+        List<InstanceState> instances = new ArrayList<>(found.instances);
+        instances.addAll(request.backend().members(ConsulBackend.namespace(request)));
+        KnownService nodes = request.backend().services().nodes(ConsulBackend.namespace(request));
+        long index = Math.max(found.index, nodes == null ? 0 : nodes.revision());
+        return new Result(
+                instances, nodes == null ? List.of() : nodes.instances(), index, Math.max(index, found.revision));
+    }
+
+    private static CompletableFuture<Result> resolve(ConsulRequest request, ReadOptions read, String service) {
+        if (!ServiceDefinitionTranslator.isName(service)) {
+            // Consul accepts any name, so an invalid name is treated as a service without instances.
+            PermissionChecks.declarePublic(request.context());
+            return CompletableFuture.completedFuture(new Result(List.of(), List.of(), 0, 0));
+        }
+        ResolveRequest storeRequest = ResolveRequest.newBuilder()
+                .setNamespace(request.namespace())
+                .setRead(read)
+                .setService(service)
+                .setEvery(true)
+                .build();
+        return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest).thenApply(response -> {
+            LargeBodies.need(request.context(), estimatedBytes(response.getInstancesList()));
+            return new Result(
+                    response.getInstancesList(),
+                    List.of(),
+                    response.getLastChangeRevision(),
+                    response.getHeader().getRevision());
+        });
+    }
+
+    /** Reads only the revision of a service's last change, without its instances. */
+    public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read, String service) {
+        ResolveRequest storeRequest = ResolveRequest.newBuilder()
+                .setNamespace(request.namespace())
+                .setRead(read)
+                .setService(service)
+                .setVersion(NO_VERSION)
+                .build();
+        return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest)
+                .thenApply(response -> new Result(
+                        List.of(),
+                        List.of(),
+                        response.getLastChangeRevision(),
+                        response.getHeader().getRevision()));
+    }
+
+    /** All instances of a namespace, for a caller that may read all of its services. */
+    public static CompletableFuture<Result> all(ConsulRequest request, ReadOptions read) {
+        return request.backend()
+                .requireAllServices(request)
+                .thenCompose(permissions -> gather(request, read, permissions, state -> true, true));
+    }
+
+    /** The instances that match a predicate, which must select only those that the caller may read. */
+    public static CompletableFuture<Result> some(
+            ConsulRequest request, ReadOptions read, ConsulPermissions permissions, Predicate<InstanceState> wanted) {
+        return gather(request, read, permissions, wanted, false);
+    }
+
+    private static CompletableFuture<Result> gather(
+            ConsulRequest request, ReadOptions read, ConsulPermissions permissions, Predicate<InstanceState> wanted, boolean whole) {
+        ConsulBackend backend = request.backend();
+        String namespace = permissions.namespace();
+        return backend.awaitFresh(request, read)
+                .thenCompose(revision -> LargeBodies.gather(
+                        request.context(),
+                        () -> CompletableFuture.completedFuture(revision).thenApply(reached -> {
+                            Result services = backend.find(
+                                    namespace, reached, backend.services().names(namespace), wanted);
+                            Result found = whole ? withMembers(request, services) : services;
+                            LargeBodies.need(request.context(), found.estimatedBytes());
+                            return found;
+                        })));
+    }
+
+    /**
+     * Waits for a change of the services with this name in any letter case. Of the spellings that are not registered
+     * yet, only the given one and the one in lower case are watched.
+     */
+    public static BlockingQueries.Watch changesIgnoringCase(ConsulRequest request, String service) {
+        return (index, changed) -> {
+            changes(request, service).start(index, changed);
+            Set<String> others = new TreeSet<>(otherSpellings(request, service));
+            others.add(service.toLowerCase(Locale.ROOT));
+            others.remove(service);
+            if (others.isEmpty()) {
+                return;
+            }
+            // If the caller cannot be identified, the first watch reports that.
+            var unused = request.backend().permissions(request).thenAccept(permissions -> others.stream()
+                    .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
+                    .forEach(name -> changes(request, name).start(index, changed)));
+        };
+    }
+
+    /** Waits for a change of one service, which need not exist. */
+    public static BlockingQueries.Watch changes(ConsulRequest request, String service) {
+        if (!ServiceDefinitionTranslator.isName(service)) {
+            return (index, changed) -> {};
+        }
+        return changes(request, WatchServicesRequest.newBuilder().setService(service));
+    }
+
+    /** Waits for a change of any service or node. */
+    public static BlockingQueries.Watch changes(ConsulRequest request) {
+        return changes(request, WatchServicesRequest.newBuilder().setNames(true).setNodes(true));
+    }
+
+    private static BlockingQueries.Watch changes(ConsulRequest request, WatchServicesRequest.Builder storeRequest) {
+        return (index, changed) ->
+                watch(request, storeRequest.setNamespace(request.namespace()).build(), changed, message -> {
+                    for (ServiceSummary service : message.getServicesList()) {
+                        if (service.getLastChangeRevision() > index) {
+                            changed.complete(service.getLastChangeRevision());
+                        }
+                    }
+                    if (message.getServicesRemovedCount() > 0) {
+                        changed.complete(message.getRevision());
+                    }
+                    return changed.isDone();
+                });
+    }
+
+    /** Watches services until the future completes. */
+    private static void watch(
+            ConsulRequest request,
+            WatchServicesRequest storeRequest,
+            CompletableFuture<?> response,
+            Predicate<WatchServicesResponse> isLast) {
+        ClientCall<WatchServicesRequest, WatchServicesResponse> call =
+                request.store().newCall(DiscoveryGrpc.getWatchServicesMethod(), request.options());
+        ClientCalls.asyncServerStreamingCall(call, storeRequest, new StreamObserver<>() {
+            @Override
+            public void onNext(WatchServicesResponse message) {
+                try {
+                    if (!response.isDone() && isLast.test(message)) {
+                        call.cancel("the blocking query has finished", null);
+                    }
+                } catch (RuntimeException e) {
+                    response.completeExceptionally(e);
+                }
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                response.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                response.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
+            }
+        });
+        var unused = response.whenComplete((done, failure) -> call.cancel("the blocking query has finished", null));
+    }
+}

@@ -1,0 +1,141 @@
+package dev.store.server.compat.consul.session;
+
+import dev.store.raft.lease.LeaseState;
+import dev.store.server.core.module.Core;
+import dev.store.server.core.records.KnownServices;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when {@link SessionInvalidator} examines the sessions of a namespace. Thread-safe.
+ *
+ * <p>The leader examines them after each change of the namespace's services, and in all namespaces at the start of its
+ * term, so a leader change does not hide a failed check. In addition, a member examines them before and after it serves
+ * a write to the agent or the catalog. A client that has failed a check therefore finds its session invalidated, even
+ * if the check passes again right away.
+ *
+ * <p>One pass runs at a time for a namespace. All changes during a pass share the next one.
+ */
+public final class SessionMonitor implements KnownServices.Changes {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionMonitor.class);
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** After this time, a Raft follower leaves a change to the leader. */
+    private static final Duration FOLLOWER_RETENTION = Duration.ofSeconds(10);
+
+    private final Core core;
+    private final SessionInvalidator invalidator;
+
+    /** When each namespace last changed, if no pass has started since. */
+    private final Map<String, Long> changedAtNanos = new HashMap<>();
+
+    /** The last pass of each namespace, until it has finished. */
+    private final Map<String, Pass> passes = new HashMap<>();
+
+    private volatile long examinedTerm = -1;
+
+    private static final class Pass {
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private boolean started;
+    }
+
+    public SessionMonitor(Core core, SessionInvalidator invalidator) {
+        this.core = core;
+        this.invalidator = invalidator;
+    }
+
+    public void start(KnownServices services) {
+        services.follow(this);
+        core.threads().every(Duration.ofSeconds(1), "consul-sessions", this::tick);
+    }
+
+    @Override
+    public void changed(String namespace, Set<String> services) {
+        markChanged(namespace);
+        if (core.replica().isLeader()) {
+            var unused = awaitExamined(namespace);
+        }
+    }
+
+    @Override
+    public void replaced() {
+        examinedTerm = -1;
+    }
+
+    /** Examines the sessions of a namespace even if its services have not changed. The future never fails. */
+    public CompletableFuture<Void> examine(String namespace) {
+        markChanged(namespace);
+        return awaitExamined(namespace);
+    }
+
+    private synchronized void markChanged(String namespace) {
+        changedAtNanos.put(namespace, System.nanoTime());
+    }
+
+    /** Completes when the sessions of a namespace have been examined since its last change. It never fails. */
+    public synchronized CompletableFuture<Void> awaitExamined(String namespace) {
+        Pass last = passes.get(namespace);
+        CompletableFuture<Void> before = last == null ? DONE : last.done;
+        if (!changedAtNanos.containsKey(namespace) || (last != null && !last.started)) {
+            return before;
+        }
+        Pass next = new Pass();
+        passes.put(namespace, next);
+        var unused = before.thenComposeAsync(
+                        ready -> run(namespace, next), core.threads().watches())
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        LOG.debug(
+                                "cannot examine the health checks of Consul sessions: namespace={}",
+                                namespace,
+                                failure);
+                        markChanged(namespace);
+                    }
+                    synchronized (this) {
+                        passes.remove(namespace, next);
+                    }
+                    next.done.complete(null);
+                });
+        return next.done;
+    }
+
+    private CompletableFuture<Void> run(String namespace, Pass pass) {
+        synchronized (this) {
+            pass.started = true;
+            changedAtNanos.remove(namespace);
+        }
+        return invalidator.run(namespace);
+    }
+
+    /** Starts the passes of a new leader, and repeats those that have failed. */
+    private void tick() {
+        if (!core.replica().isLeader()) {
+            long now = System.nanoTime();
+            synchronized (this) {
+                changedAtNanos.values().removeIf(changedAt -> now - changedAt > FOLLOWER_RETENTION.toNanos());
+            }
+            return;
+        }
+        long term = core.replica().term();
+        if (term != examinedTerm && core.replica().info().ready()) {
+            examinedTerm = term;
+            core.replica().leases().stream()
+                    .map(LeaseState::namespace)
+                    .distinct()
+                    .forEach(this::markChanged);
+        }
+        List<String> namespaces;
+        synchronized (this) {
+            namespaces = List.copyOf(changedAtNanos.keySet());
+        }
+        for (String namespace : namespaces) {
+            var unused = awaitExamined(namespace);
+        }
+    }
+}
