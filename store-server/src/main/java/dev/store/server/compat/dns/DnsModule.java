@@ -24,7 +24,7 @@ public final class DnsModule implements ServerModule {
     private static final Logger LOG = LoggerFactory.getLogger(DnsModule.class);
 
     private final KnownServices services;
-    private final QueryFigures figures = new QueryFigures();
+    private final DnsMetrics metrics = new DnsMetrics();
     private final HostLookups hosts = new HostLookups(InetAddress::getAllByName);
 
     /** Queries wait for this thread. The node's background thread would not do: it can wait minutes for a compaction. */
@@ -42,10 +42,10 @@ public final class DnsModule implements ServerModule {
         if (settings.listen().isEmpty()) {
             return;
         }
-        Names names = new Names(
-                services, () -> Members.asService(core.replica().info().members()), thread, System::nanoTime);
-        Zone zone = new Zone(names, hosts, core.gate(), () -> core.records().reached() >= 0, settings.ttl());
-        Responder responder = new Responder(zone, figures);
+        DnsNameLookup names = new DnsNameLookup(
+                services, () -> DnsMembers.asService(core.replica().info().members()), thread, System::nanoTime);
+        DnsZone zone = new DnsZone(names, hosts, core.gate(), () -> core.records().reached() >= 0, settings.ttl());
+        DnsResponder responder = new DnsResponder(zone, metrics);
         EventLoopGroup loops = core.threads().eventLoops();
         UdpSockets udp = new UdpSockets(responder, loops, thread, UdpSockets::interfaceAddresses, System::nanoTime);
         try {
@@ -60,7 +60,7 @@ public final class DnsModule implements ServerModule {
 
     @Override
     public void measure(Figures all) {
-        figures.measure(all);
+        metrics.measure(all);
     }
 
     @Override

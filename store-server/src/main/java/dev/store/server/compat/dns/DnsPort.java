@@ -44,7 +44,7 @@ final class DnsPort implements AutoCloseable {
      *
      * @throws IOException if the address cannot be bound
      */
-    static DnsPort open(Endpoint listen, Responder responder, EventLoopGroup eventLoops, UdpSockets udp)
+    static DnsPort open(Endpoint listen, DnsResponder responder, EventLoopGroup eventLoops, UdpSockets udp)
             throws IOException {
         AtomicInteger connections = new AtomicInteger();
         Channel tcp = bound(
@@ -78,7 +78,7 @@ final class DnsPort implements AutoCloseable {
         return bound.channel();
     }
 
-    private static void opened(Channel connection, AtomicInteger connections, Responder responder) {
+    private static void opened(Channel connection, AtomicInteger connections, DnsResponder responder) {
         connection.closeFuture().addListener(closed -> connections.decrementAndGet());
         if (connections.incrementAndGet() > MAX_CONNECTIONS) {
             var unused = connection.close();
@@ -90,7 +90,7 @@ final class DnsPort implements AutoCloseable {
                         new ReadTimeoutHandler(IDLE_SECONDS),
                         new LengthFieldBasedFrameDecoder(MAX_QUERY_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
                         new LengthFieldPrepender(LENGTH_BYTES),
-                        new Stream(responder));
+                        new TcpHandler(responder));
     }
 
     /** The bound port number. */
@@ -108,10 +108,10 @@ final class DnsPort implements AutoCloseable {
      * Handles length-prefixed queries over TCP. For backpressure, it stops reading from a client that does not read its
      * responses.
      */
-    private static final class Stream extends SimpleChannelInboundHandler<ByteBuf> {
-        private final Responder responder;
+    private static final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
+        private final DnsResponder responder;
 
-        Stream(Responder responder) {
+        TcpHandler(DnsResponder responder) {
             this.responder = responder;
         }
 
@@ -120,14 +120,14 @@ final class DnsPort implements AutoCloseable {
             InetSocketAddress from = (InetSocketAddress) context.channel().remoteAddress();
             InetSocketAddress local = (InetSocketAddress) context.channel().localAddress();
             var unused = responder
-                    .answer(ByteBufUtil.getBytes(query), from.getAddress(), local.getAddress(), false)
-                    .thenAccept(answer -> send(context, answer));
+                    .respond(ByteBufUtil.getBytes(query), from.getAddress(), local.getAddress(), false)
+                    .thenAccept(response -> send(context, response));
         }
 
-        private static void send(ChannelHandlerContext context, byte @Nullable [] answer) {
-            var unused = answer == null
+        private static void send(ChannelHandlerContext context, byte @Nullable [] response) {
+            var unused = response == null
                     ? context.close()
-                    : context.writeAndFlush(Unpooled.wrappedBuffer(answer), context.voidPromise());
+                    : context.writeAndFlush(Unpooled.wrappedBuffer(response), context.voidPromise());
         }
 
         @Override

@@ -42,7 +42,7 @@ final class HostLookups implements AutoCloseable {
     }
 
     /** Adds the first address of the queried name, if the query asks for one. Fails if there is none. */
-    CompletableFuture<?> addAddress(Query query, long ttl) {
+    CompletableFuture<?> addAddress(DnsQuery query, long ttl) {
         if (query.additional() || !(query.wants(Type.A) || query.wants(Type.AAAA))) {
             return CompletableFuture.completedFuture(query);
         }
@@ -50,7 +50,7 @@ final class HostLookups implements AutoCloseable {
                 .find(query.name().toString(true), REFRESH_TIMEOUT_MILLIS)
                 .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenAccept(address -> {
-                    Record record = Host.of(address).record(query.name(), query.type(), ttl);
+                    Record record = DnsHost.of(address).record(query.name(), query.type(), ttl);
                     if (record != null) {
                         query.add(record);
                     }

@@ -25,14 +25,14 @@ final class HostRecords {
     private static final int PRIORITY = 1;
     private static final int MAX_SRV_WEIGHT = 65_535;
 
-    private final Query query;
-    private final AskedName asked;
+    private final DnsQuery query;
+    private final QueryName queryName;
     private final long ttl;
     private final boolean nodeNames;
     private final Set<Record> added = new HashSet<>();
     private final Set<List<Object>> endpoints = new HashSet<>();
-    private final Map<Name, Host> targets = new LinkedHashMap<>();
-    private @Nullable Host alias;
+    private final Map<Name, DnsHost> targets = new LinkedHashMap<>();
+    private @Nullable DnsHost alias;
     private int weightDivisor = 1;
 
     /**
@@ -40,9 +40,9 @@ final class HostRecords {
      *
      * @param nodeNames whether an SRV record may point to the name of a node
      */
-    HostRecords(Query query, AskedName asked, long ttl, boolean nodeNames) {
+    HostRecords(DnsQuery query, QueryName queryName, long ttl, boolean nodeNames) {
         this.query = query;
-        this.asked = asked;
+        this.queryName = queryName;
         this.ttl = ttl;
         this.nodeNames = nodeNames;
     }
@@ -80,13 +80,13 @@ final class HostRecords {
 
     private boolean add(InstanceState state) {
         String address = ConsulFields.serviceAddress(state.getInstance(), query.type());
-        Host host = Host.at(address);
+        DnsHost host = DnsHost.at(address);
         boolean ofNode = false;
         // As in Consul, an address that is the queried name itself stands for the node's address.
         if (address.isEmpty()
                 || (host != null && !host.isAddress() && host.name(Name.root).equals(query.name()))) {
             String chosen = ConsulFields.nodeAddress(state, query.type());
-            host = Host.at(chosen);
+            host = DnsHost.at(chosen);
             ofNode = chosen.equals(Instances.nodeAddress(state));
         }
         if (host == null) {
@@ -102,15 +102,15 @@ final class HostRecords {
         return record == null || !added.add(record) || query.add(record);
     }
 
-    private boolean addService(InstanceState state, Host host, boolean ofNode) {
-        Port port = port(state.getInstance(), asked.port());
+    private boolean addService(InstanceState state, DnsHost host, boolean ofNode) {
+        Port port = port(state.getInstance(), queryName.port());
         if (port == null && !ConsulFields.isFromConsul(state)) {
             return true;
         }
         Name node = nodeNames && ofNode && host.isAddress()
-                ? Host.name(Instances.host(state.getInstance()) + ".node", asked.origin())
+                ? DnsHost.name(Instances.host(state.getInstance()) + ".node", queryName.origin())
                 : null;
-        Name target = node == null ? host.name(asked.origin()) : node;
+        Name target = node == null ? host.name(queryName.origin()) : node;
         int number = port == null ? 0 : port.getNumber();
         // As in Consul, ids that share a node, an address and a port count once.
         if (!endpoints.add(List.of(Instances.host(state.getInstance()), target, number))) {
@@ -147,11 +147,11 @@ final class HostRecords {
 
     private List<Name> addTargetAddresses() {
         List<Name> hostNames = new ArrayList<>();
-        for (Map.Entry<Name, Host> target : targets.entrySet()) {
+        for (Map.Entry<Name, DnsHost> target : targets.entrySet()) {
             Record address = target.getValue().record(target.getKey(), Type.ANY, ttl);
             if (address == null) {
                 hostNames.add(target.getKey());
-            } else if (!query.reply().additional(address)) {
+            } else if (!query.reply().addAdditional(address)) {
                 return List.of();
             }
         }
@@ -160,7 +160,7 @@ final class HostRecords {
 
     /** A name with a CNAME can have no other records, so addresses take precedence. */
     private List<Name> addAlias() {
-        Host target = alias;
+        DnsHost target = alias;
         return target != null && added.isEmpty() && query.add(target.alias(query.name(), ttl))
                 ? List.of(target.name(Name.root))
                 : List.of();

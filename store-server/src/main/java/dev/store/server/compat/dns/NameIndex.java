@@ -51,8 +51,8 @@ final class NameIndex {
 
     /** Of several names with one address, the first in alphabetical order wins, as in Consul. */
     private static void addAddress(Map<InetAddress, String> names, String address, String name) {
-        InetAddress parsed = Host.parseAddress(address);
-        if (parsed != null && Host.isName(name)) {
+        InetAddress parsed = DnsHost.parseAddress(address);
+        if (parsed != null && DnsHost.isName(name)) {
             names.merge(parsed, name, (one, other) -> one.compareToIgnoreCase(other) <= 0 ? one : other);
         }
     }

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  * refused only if the caller may read none of the services that the name could mean.
  */
 final class ServiceLookup {
-    private final Names names;
-    private final AskedName asked;
-    private final Permissions permissions;
+    private final DnsNameLookup names;
+    private final QueryName queryName;
+    private final DnsPermissions permissions;
 
     /**
      * The instances that were found.
@@ -45,28 +45,28 @@ final class ServiceLookup {
 
     private record Match(Split split, KnownService service) {}
 
-    ServiceLookup(Names names, AskedName asked, Permissions permissions) {
+    ServiceLookup(DnsNameLookup names, QueryName queryName, DnsPermissions permissions) {
         this.names = names;
-        this.asked = asked;
+        this.queryName = queryName;
         this.permissions = permissions;
     }
 
     /** Fails if the caller may not know the result. */
     CompletableFuture<Result> run() {
-        List<Match> matches = matches(asked.words());
+        List<Match> matches = matches(queryName.leadingLabels());
         String checked = checkedService(matches);
         if (permissions.allows(NameRange.of(checked))) {
-            return answer(matches, checked);
+            return authorizedResult(matches, checked);
         }
         // With query name minimization, a resolver may ask for this name on its way to a longer one that the caller may
         // read.
         return hasChildren()
                 .thenCompose(branch -> branch
                         ? CompletableFuture.completedFuture(new Result(List.of(), true))
-                        : answer(matches, checked));
+                        : authorizedResult(matches, checked));
     }
 
-    private CompletableFuture<Result> answer(List<Match> matches, String checked) {
+    private CompletableFuture<Result> authorizedResult(List<Match> matches, String checked) {
         return permissions.require(NameRange.of(checked)).thenCompose(allowed -> {
             Predicate<String> filter = permissions.filter();
             List<InstanceState> instances = instances(matches, name -> name.equals(checked) || filter.test(name));
@@ -80,7 +80,7 @@ final class ServiceLookup {
     private String checkedService(List<Match> matches) {
         List<String> meanings = Stream.concat(
                         matches.stream().map(match -> match.service.name()),
-                        splits(asked.words()).stream()
+                        splits(queryName.leadingLabels()).stream()
                                 .flatMap(split -> Stream.of(split.service, split.service.toLowerCase(Locale.ROOT))))
                 .toList();
         Optional<String> granted =
@@ -89,7 +89,7 @@ final class ServiceLookup {
     }
 
     private List<Split> splits(List<String> words) {
-        int shortestTag = asked.kind() == AskedName.Kind.TAGGED ? 1 : 0;
+        int shortestTag = queryName.kind() == QueryName.Kind.TAGGED ? 1 : 0;
         return IntStream.iterate(words.size() - 1, length -> length >= shortestTag, length -> length - 1)
                 .mapToObj(length -> new Split(
                         String.join(".", words.subList(0, length)),
@@ -100,7 +100,7 @@ final class ServiceLookup {
     private List<Match> matches(List<String> words) {
         List<Match> matches = new ArrayList<>(1);
         for (Split split : splits(words)) {
-            for (KnownService service : names.services(asked.namespace(), split.service)) {
+            for (KnownService service : names.services(queryName.namespace(), split.service)) {
                 if (service.instances().stream().anyMatch(state -> hasTag(state.getInstance(), split.tag))) {
                     matches.add(new Match(split, service));
                 }
@@ -129,7 +129,7 @@ final class ServiceLookup {
     }
 
     private boolean hasPort(Instance instance) {
-        return asked.port().isEmpty() || HostRecords.port(instance, asked.port()) != null;
+        return queryName.port().isEmpty() || HostRecords.port(instance, queryName.port()) != null;
     }
 
     private static Stream<InstanceState> serving(KnownService service) {
@@ -160,19 +160,19 @@ final class ServiceLookup {
 
     /** Whether a longer name has records for this caller. NXDOMAIN would tell resolvers that none has (RFC 8020). */
     private CompletableFuture<Boolean> hasChildren() {
-        List<String> words = asked.words();
-        if (asked.kind() == AskedName.Kind.TAGGED || !asked.port().isEmpty()) {
+        List<String> words = queryName.leadingLabels();
+        if (queryName.kind() == QueryName.Kind.TAGGED || !queryName.port().isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
         // The parents of _web._green.service and of _http._tcp.web.service.
-        boolean underscored = AskedName.isMarked(words.get(0))
+        boolean underscored = QueryName.hasUnderscore(words.get(0))
                 && (words.size() == 1
                         || !instances(matches(words.subList(1, words.size())), this::isReadable)
                                 .isEmpty());
         if (underscored || splits(words).stream().anyMatch(this::endsLongerTag)) {
             return CompletableFuture.completedFuture(true);
         }
-        return names.index(asked.namespace()).thenApply(index -> index.servicesBelow(String.join(".", words)).stream()
+        return names.index(queryName.namespace()).thenApply(index -> index.servicesBelow(String.join(".", words)).stream()
                 .anyMatch(service -> readableInstances(service).findAny().isPresent()));
     }
 
@@ -185,7 +185,7 @@ final class ServiceLookup {
     }
 
     private Stream<InstanceState> readableInstances(String service) {
-        return names.services(asked.namespace(), service).stream()
+        return names.services(queryName.namespace(), service).stream()
                 .filter(found -> isReadable(found.name()))
                 .flatMap(ServiceLookup::serving);
     }

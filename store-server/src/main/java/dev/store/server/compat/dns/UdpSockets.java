@@ -39,12 +39,12 @@ final class UdpSockets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UdpSockets.class);
 
     /** The size of the receive buffer, which holds queries that arrive while the thread is busy. */
-    private static final int WAITING_BYTES = 1 << 20;
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
     private static final int MAX_ADDRESSES = 256;
     private static final long SCAN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Responder responder;
+    private final DnsResponder responder;
     private final EventLoopGroup eventLoops;
     private final Executor scanner;
     private final Supplier<List<InetAddress>> localAddresses;
@@ -62,7 +62,7 @@ final class UdpSockets implements AutoCloseable {
      * @param scanner lists and binds addresses, which blocks
      */
     UdpSockets(
-            Responder responder,
+            DnsResponder responder,
             EventLoopGroup eventLoops,
             Executor scanner,
             Supplier<List<InetAddress>> localAddresses,
@@ -106,9 +106,9 @@ final class UdpSockets implements AutoCloseable {
                 .group(eventLoops)
                 .channel(NioDatagramChannel.class)
                 .option(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
-                .option(ChannelOption.SO_RCVBUF, WAITING_BYTES)
+                .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                 .option(ChannelOption.SO_REUSEADDR, shared)
-                .handler(new Packets())
+                .handler(new PacketHandler())
                 .bind(address)
                 .awaitUninterruptibly();
     }
@@ -157,7 +157,7 @@ final class UdpSockets implements AutoCloseable {
         }
     }
 
-    private final class Packets extends SimpleChannelInboundHandler<DatagramPacket> {
+    private final class PacketHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
             InetSocketAddress from = packet.sender();
@@ -166,14 +166,14 @@ final class UdpSockets implements AutoCloseable {
                 scanSoon();
             }
             var unused = responder
-                    .answer(ByteBufUtil.getBytes(packet.content()), from.getAddress(), local, true)
-                    .thenAccept(answer -> send(context, answer, from));
+                    .respond(ByteBufUtil.getBytes(packet.content()), from.getAddress(), local, true)
+                    .thenAccept(response -> send(context, response, from));
         }
 
-        private static void send(ChannelHandlerContext context, byte @Nullable [] answer, InetSocketAddress to) {
-            if (answer != null) {
+        private static void send(ChannelHandlerContext context, byte @Nullable [] response, InetSocketAddress to) {
+            if (response != null) {
                 var unused = context.writeAndFlush(
-                        new DatagramPacket(Unpooled.wrappedBuffer(answer), to), context.voidPromise());
+                        new DatagramPacket(Unpooled.wrappedBuffer(response), to), context.voidPromise());
             }
         }
 

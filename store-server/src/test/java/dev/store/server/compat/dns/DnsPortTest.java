@@ -32,12 +32,12 @@ import org.xbill.DNS.Type;
 @Timeout(60)
 class DnsPortTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void whatIsRegisteredIsFoundByThoseWhoMayKnowOfIt() throws IOException {
+    void registeredServicesResolveOnlyWithReadPermission() throws IOException {
         int port = TestCluster.freePort();
-        try (TestCluster cluster = TestCluster.start(folder, 1, Map.of("dns.listen", "127.0.0.1:" + port))) {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of("dns.listen", "127.0.0.1:" + port))) {
             TestCluster.Node node = cluster.node(0);
             assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.NXDOMAIN);
 
@@ -54,22 +54,22 @@ class DnsPortTest {
             assertThat(ask(port, false).getSection(Section.ANSWER)).hasSize(1);
             assertThat(ask(port, true).getSection(Section.ANSWER)).hasSize(1);
 
-            TestRights rights = TestRights.enforce(node);
+            TestRights permissions = TestRights.enforce(node);
             assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
 
-            assertOnlyReadableServicesShow(rights, port);
+            assertOnlyReadableServicesShow(permissions, port);
         }
     }
 
     /** The service {@code web} exists and is not readable. */
-    private static void assertOnlyReadableServicesShow(TestRights rights, int port) throws IOException {
+    private static void assertOnlyReadableServicesShow(TestRights permissions, int port) throws IOException {
         Grant own = Grant.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .addActions(AccessAction.ACCESS_ACTION_READ)
                 .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8("own")))
                 .build();
-        rights.role("own", own).user("anonymous", "own");
-        DiscoveryGrpc.newBlockingStub(rights.as("root"))
+        permissions.role("own", own).user("anonymous", "own");
+        DiscoveryGrpc.newBlockingStub(permissions.as("root"))
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setService("own.alias")
@@ -96,6 +96,6 @@ class DnsPortTest {
         resolver.setPort(port);
         resolver.setTCP(tcp);
         resolver.setTimeout(Duration.ofSeconds(20));
-        return resolver.send(Asked.query(name, Type.A));
+        return resolver.send(InMemoryDns.query(name, Type.A));
     }
 }

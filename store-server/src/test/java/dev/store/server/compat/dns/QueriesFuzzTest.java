@@ -14,26 +14,26 @@ import org.xbill.DNS.Type;
 
 /** Fuzzes the DNS responder. Any packet gets a response or is dropped, and never causes an exception. */
 class QueriesFuzzTest {
-    private final Asked dns = new Asked().with("web", Asked.at("10.0.0.1", 80, "http", "green"));
+    private final InMemoryDns dns = new InMemoryDns().with("web", InMemoryDns.at("10.0.0.1", 80, "http", "green"));
 
     @Test
-    void damagedQueriesAreAnsweredWithoutFailing() throws IOException {
+    void malformedQueriesNeverCauseAnException() throws IOException {
         Fuzz.damage(
                 List.of(
-                        text(Asked.query("_http._tcp.web.service.store.", Type.SRV, 1_232)),
-                        text(Asked.query("0a000001.addr.consul.", Type.A)),
-                        text(Asked.query("1.0.0.10.in-addr.arpa.", Type.PTR)),
-                        text(Asked.query("green.web.service.default.ns.dc1.dc.store.", Type.ANY))),
+                        text(InMemoryDns.query("_http._tcp.web.service.store.", Type.SRV, 1_232)),
+                        text(InMemoryDns.query("0a000001.addr.consul.", Type.A)),
+                        text(InMemoryDns.query("1.0.0.10.in-addr.arpa.", Type.PTR)),
+                        text(InMemoryDns.query("green.web.service.default.ns.dc1.dc.store.", Type.ANY))),
                 text -> {
-                    byte[] answer = dns.responder()
-                            .answer(
+                    byte[] response = dns.responder()
+                            .respond(
                                     text.getBytes(StandardCharsets.ISO_8859_1),
                                     InetAddress.getLoopbackAddress(),
                                     InetAddress.getLoopbackAddress(),
                                     true)
                             .join();
-                    if (answer != null) {
-                        assertThat(new Message(answer).getRcode()).isNotEqualTo(Rcode.SERVFAIL);
+                    if (response != null) {
+                        assertThat(new Message(response).getRcode()).isNotEqualTo(Rcode.SERVFAIL);
                     }
                 });
     }

@@ -25,13 +25,13 @@ import org.xbill.DNS.Type;
 @Timeout(60)
 class UdpSocketsTest {
     @Test
-    void aResponseComesFromTheAddressThatWasAsked() throws Exception {
+    void aResponseComesFromTheQueriedAddress() throws Exception {
         InetAddress second = InetAddress.getByName("127.0.0.2");
         InetAddress floating = InetAddress.getByName("127.0.0.3");
         List<InetAddress> addresses = new CopyOnWriteArrayList<>(List.of(second));
         BlockingQueue<Runnable> scans = new LinkedBlockingQueue<>();
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        try (UdpSockets udp = new UdpSockets(new Asked().responder(), loops, scans::add, () -> addresses, () -> 0)) {
+        try (UdpSockets udp = new UdpSockets(new InMemoryDns().responder(), loops, scans::add, () -> addresses, () -> 0)) {
             int port = ((InetSocketAddress)
                             udp.open(new InetSocketAddress(0)).channel().localAddress())
                     .getPort();
@@ -50,7 +50,7 @@ class UdpSocketsTest {
     private static InetAddress source(InetAddress server, int port) throws IOException {
         try (DatagramSocket client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             client.setSoTimeout(30_000);
-            byte[] query = Asked.query("store.", Type.SOA).toWire();
+            byte[] query = InMemoryDns.query("store.", Type.SOA).toWire();
             client.send(new DatagramPacket(query, query.length, server, port));
             DatagramPacket response = new DatagramPacket(new byte[512], 512);
             client.receive(response);

@@ -15,24 +15,24 @@ import org.xbill.DNS.Name;
  *
  * @param domain the domain as spelled in the query, which is also used for names in the response
  * @param namespace the namespace to search
- * @param words the labels before the kind label
+ * @param leadingLabels the labels before the kind label
  * @param port the name or protocol of the requested port; empty means the first port
  */
-record AskedName(Kind kind, Name domain, String namespace, List<String> words, String port) {
+record QueryName(Kind kind, Name domain, String namespace, List<String> leadingLabels, String port) {
     enum Kind {
         /** The domain itself. */
         DOMAIN,
         /** The name in the domain's NS and SOA records. */
         NAME_SERVER,
         /** An empty non-terminal: it has no records, but valid names end in it. */
-        BRANCH,
+        EMPTY_NON_TERMINAL,
         SERVICE,
         /** The instances of a service that have a tag. The tag is the first label. */
         TAGGED,
         NODE,
         /** An address in hexadecimal digits. */
         ADDRESS,
-        NOTHING
+        NONEXISTENT
     }
 
     static final String DEFAULT = "default";
@@ -45,7 +45,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
     private static final String TCP = "_tcp";
 
     /** Parses a name; null if it is outside Store's domains. */
-    static @Nullable AskedName of(Name name) {
+    static @Nullable QueryName of(Name name) {
         int last = name.labels() - 2;
         if (last < 0 || !DOMAINS.contains(label(name, last).toLowerCase(Locale.ROOT))) {
             return null;
@@ -56,25 +56,25 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
             labels.add(label(name, i));
         }
         if (labels.isEmpty()) {
-            return new AskedName(Kind.DOMAIN, domain, DEFAULT, labels, "");
+            return new QueryName(Kind.DOMAIN, domain, DEFAULT, labels, "");
         }
         for (int i = last - 1; i >= 0; i--) {
             Kind kind = kind(labels.get(i));
-            String namespace = kind == Kind.NOTHING ? null : namespace(labels.subList(i + 1, last));
+            String namespace = kind == Kind.NONEXISTENT ? null : namespace(labels.subList(i + 1, last));
             if (namespace != null) {
                 return of(kind, domain, namespace, labels.subList(0, i));
             }
         }
         // Consul allows the kind label to be omitted in this form.
-        boolean pair = labels.size() >= 2 && isMarked(labels.get(0)) && isMarked(labels.get(1));
+        boolean pair = labels.size() >= 2 && hasUnderscore(labels.get(0)) && hasUnderscore(labels.get(1));
         String namespace = pair ? namespace(labels.subList(2, last)) : null;
         return namespace == null
-                ? new AskedName(withoutKindWord(labels), domain, DEFAULT, labels, "")
+                ? new QueryName(withoutKindLabel(labels), domain, DEFAULT, labels, "")
                 : of(Kind.SERVICE, domain, namespace, labels.subList(0, 2));
     }
 
     /** Resolvers that minimize queries (RFC 9156) ask for each suffix of a name, and may give up at the first NXDOMAIN. */
-    private static Kind withoutKindWord(List<String> labels) {
+    private static Kind withoutKindLabel(List<String> labels) {
         List<String> rest = labels.subList(1, labels.size());
         boolean ns = labels.get(0).equalsIgnoreCase(NAME_SERVER);
         if (ns && rest.isEmpty()) {
@@ -82,8 +82,8 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         }
         boolean suffix = namespace(labels) != null
                 || (ns && isDatacenter(rest))
-                || (isMarked(labels.get(0)) && namespace(rest) != null);
-        return suffix ? Kind.BRANCH : Kind.NOTHING;
+                || (hasUnderscore(labels.get(0)) && namespace(rest) != null);
+        return suffix ? Kind.EMPTY_NON_TERMINAL : Kind.NONEXISTENT;
     }
 
     boolean isConsul() {
@@ -95,23 +95,23 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
         return isConsul() ? CONSUL_ORIGIN : domain;
     }
 
-    private static AskedName of(Kind kind, Name domain, String namespace, List<String> words) {
+    private static QueryName of(Kind kind, Name domain, String namespace, List<String> leadingLabels) {
         // Resolvers may query the parent of a name first, and give up if they get NXDOMAIN.
-        boolean branch = words.isEmpty() || (words.size() == 1 && words.get(0).equalsIgnoreCase(TCP));
+        boolean branch = leadingLabels.isEmpty() || (leadingLabels.size() == 1 && leadingLabels.get(0).equalsIgnoreCase(TCP));
         if (branch) {
-            return new AskedName(Kind.BRANCH, domain, namespace, words, "");
+            return new QueryName(Kind.EMPTY_NON_TERMINAL, domain, namespace, leadingLabels, "");
         }
-        if (kind != Kind.SERVICE || words.size() < 2 || !isMarked(words.get(0)) || !isMarked(words.get(1))) {
-            return new AskedName(kind, domain, namespace, words, "");
+        if (kind != Kind.SERVICE || leadingLabels.size() < 2 || !hasUnderscore(leadingLabels.get(0)) || !hasUnderscore(leadingLabels.get(1))) {
+            return new QueryName(kind, domain, namespace, leadingLabels, "");
         }
-        String first = words.get(0).substring(1);
-        if (words.size() > 2) {
-            return new AskedName(kind, domain, namespace, words.subList(2, words.size()), first);
+        String first = leadingLabels.get(0).substring(1);
+        if (leadingLabels.size() > 2) {
+            return new QueryName(kind, domain, namespace, leadingLabels.subList(2, leadingLabels.size()), first);
         }
-        return words.get(1).equalsIgnoreCase(TCP)
-                ? new AskedName(kind, domain, namespace, List.of(first), "")
-                : new AskedName(
-                        Kind.TAGGED, domain, namespace, List.of(words.get(1).substring(1), first), "");
+        return leadingLabels.get(1).equalsIgnoreCase(TCP)
+                ? new QueryName(kind, domain, namespace, List.of(first), "")
+                : new QueryName(
+                        Kind.TAGGED, domain, namespace, List.of(leadingLabels.get(1).substring(1), first), "");
     }
 
     private static Kind kind(String word) {
@@ -119,7 +119,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
             case "service" -> Kind.SERVICE;
             case "node" -> Kind.NODE;
             case "addr" -> Kind.ADDRESS;
-            default -> Kind.NOTHING;
+            default -> Kind.NONEXISTENT;
         };
     }
 
@@ -138,7 +138,7 @@ record AskedName(Kind kind, Name domain, String namespace, List<String> words, S
     }
 
     /** Whether a label starts with an underscore, as those of RFC 2782 do. */
-    static boolean isMarked(String label) {
+    static boolean hasUnderscore(String label) {
         return label.length() > 1 && label.charAt(0) == '_';
     }
 

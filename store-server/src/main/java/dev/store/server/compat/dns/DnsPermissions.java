@@ -12,24 +12,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** The permissions of a query's caller to read the services of one namespace. */
-record Permissions(Gate gate, Caller caller, String namespace) {
+record DnsPermissions(Gate authorizer, Caller caller, String namespace) {
     /** The name of the operation in the audit log. */
     private static final String METHOD = "dns.Query";
 
     /** Whether the caller's roles grant it, even if access control is not enforced. */
     boolean isGranted(String service) {
-        return gate.table().permissions(caller).allows(demand(NameRange.of(service)));
+        return authorizer.table().permissions(caller).allows(readPermission(NameRange.of(service)));
     }
 
     /** Whether {@link #require} would succeed. Reports no denial. */
     boolean allows(NameRange services) {
-        return gate.rights(caller).allows(demand(services));
+        return authorizer.rights(caller).allows(readPermission(services));
     }
 
     /** Decides which services the reply leaves out, and reports each denial. */
     Predicate<String> filter() {
-        ReadFilter filter = gate.filter(caller, METHOD);
-        return service -> filter.allows(demand(NameRange.of(service)));
+        ReadFilter filter = authorizer.filter(caller, METHOD);
+        return service -> filter.allows(readPermission(NameRange.of(service)));
     }
 
     /** Fails unless the caller may read the services. */
@@ -41,10 +41,10 @@ record Permissions(Gate gate, Caller caller, String namespace) {
             // An invalid namespace has no data.
             return CompletableFuture.completedFuture(caller);
         }
-        return gate.admit(new Metadata(), null, by, METHOD, demand(services));
+        return authorizer.admit(new Metadata(), null, by, METHOD, readPermission(services));
     }
 
-    private RequiredPermission demand(NameRange services) {
+    private RequiredPermission readPermission(NameRange services) {
         return RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace, services);
     }
 }

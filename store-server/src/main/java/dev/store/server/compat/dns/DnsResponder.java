@@ -21,8 +21,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Turns the bytes of a DNS query, valid or not, into the bytes of a response. */
-final class Responder {
-    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
+final class DnsResponder {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsResponder.class);
 
     /** The UDP payload limit for a client that does not use EDNS. */
     static final int PLAIN_UDP_BYTES = 512;
@@ -41,13 +41,13 @@ final class Responder {
     private static final int HEADER_BYTES = 12;
     private static final String DNS = "dns";
 
-    private final Zone zone;
-    private final QueryFigures figures;
+    private final DnsZone zone;
+    private final DnsMetrics metrics;
     private final AtomicInteger waiting = new AtomicInteger();
 
-    Responder(Zone zone, QueryFigures figures) {
+    DnsResponder(DnsZone zone, DnsMetrics metrics) {
         this.zone = zone;
-        this.figures = figures;
+        this.metrics = metrics;
     }
 
     /**
@@ -56,7 +56,7 @@ final class Responder {
      * @param local the address at which the query arrived
      * @param udp whether the response must fit in one packet
      */
-    CompletableFuture<byte @Nullable []> answer(byte[] bytes, InetAddress from, InetAddress local, boolean udp) {
+    CompletableFuture<byte @Nullable []> respond(byte[] bytes, InetAddress from, InetAddress local, boolean udp) {
         // Replying to a response could start an endless loop.
         if (bytes.length < HEADER_BYTES || bytes[2] < 0) {
             return CompletableFuture.completedFuture(null);
@@ -65,44 +65,44 @@ final class Responder {
         try {
             query = new Message(bytes);
         } catch (IOException | RuntimeException e) {
-            figures.answered(Rcode.FORMERR);
+            metrics.count(Rcode.FORMERR);
             return CompletableFuture.completedFuture(
-                    Reply.unreadable((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff), bytes[2]));
+                    DnsResponseBuilder.formatError((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff), bytes[2]));
         }
-        CompletableFuture<Reply> reply = answer(query, from, local, udp);
+        CompletableFuture<DnsResponseBuilder> reply = respond(query, from, local, udp);
         if (!reply.isDone()) {
             if (waiting.incrementAndGet() > MAX_WAITING) {
                 waiting.decrementAndGet();
-                return CompletableFuture.completedFuture(told(Reply.refusal(query, Rcode.SERVFAIL)));
+                return CompletableFuture.completedFuture(countAndEncode(DnsResponseBuilder.error(query, Rcode.SERVFAIL)));
             }
             reply = reply.whenComplete((done, failure) -> waiting.decrementAndGet());
         }
-        return reply.exceptionally(failure -> Reply.refusal(query, code(failure)))
-                .thenApply(this::told);
+        return reply.exceptionally(failure -> DnsResponseBuilder.error(query, code(failure)))
+                .thenApply(this::countAndEncode);
     }
 
-    private CompletableFuture<Reply> answer(Message query, InetAddress from, InetAddress local, boolean udp) {
-        int refusal = refusal(query);
-        if (refusal != Rcode.NOERROR) {
-            return CompletableFuture.completedFuture(Reply.refusal(query, refusal));
+    private CompletableFuture<DnsResponseBuilder> respond(Message query, InetAddress from, InetAddress local, boolean udp) {
+        int errorCode = errorCode(query);
+        if (errorCode != Rcode.NOERROR) {
+            return CompletableFuture.completedFuture(DnsResponseBuilder.error(query, errorCode));
         }
         try {
-            Reply reply = new Reply(query, udp ? udpBytes(query.getOPT(), from) : TCP_BYTES);
+            DnsResponseBuilder reply = new DnsResponseBuilder(query, udp ? udpBytes(query.getOPT(), from) : TCP_BYTES);
             Caller caller = Caller.anonymous(address(from), DNS);
-            return zone.answer(
-                    new Query(caller, local, reply, query.getQuestion().getType()));
+            return zone.resolve(
+                    new DnsQuery(caller, local, reply, query.getQuestion().getType()));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private byte[] told(Reply reply) {
-        figures.answered(reply.code());
+    private byte[] countAndEncode(DnsResponseBuilder reply) {
+        metrics.count(reply.code());
         return reply.bytes();
     }
 
     /** The error code for a query that is malformed or unsupported; {@code NOERROR} for any other query. */
-    private static int refusal(Message query) {
+    private static int errorCode(Message query) {
         if (query.getHeader().getOpcode() != Opcode.QUERY) {
             return Rcode.NOTIMP;
         }

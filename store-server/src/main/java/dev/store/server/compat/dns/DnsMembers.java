@@ -12,15 +12,15 @@ import dev.store.server.settings.Endpoint;
 import java.util.List;
 
 /** Presents the voting members of the cluster as the instances of a service, at their Raft addresses, as Consul does with its servers. */
-final class Members {
-    private Members() {}
+final class DnsMembers {
+    private DnsMembers() {}
 
     static KnownService asService(List<ReplicaInfo.MemberAddress> members) {
         List<InstanceState> instances = members.stream()
                 .filter(member -> !member.learner() && !member.raftEndpoint().isEmpty())
-                .map(Members::instance)
+                .map(DnsMembers::instance)
                 .toList();
-        return new KnownService(Names.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
+        return new KnownService(DnsNameLookup.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
     }
 
     private static InstanceState instance(ReplicaInfo.MemberAddress member) {
@@ -29,7 +29,7 @@ final class Members {
                 .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
                 .setFromInterface("consul")
                 .setInstance(Instance.newBuilder()
-                        .setService(Names.SERVERS)
+                        .setService(DnsNameLookup.SERVERS)
                         .setNode(endpoint.host())
                         .setId(member.name())
                         .putAdapterFields(Instances.CONSUL_ADDRESS, "")

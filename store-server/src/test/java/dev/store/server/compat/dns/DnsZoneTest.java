@@ -20,13 +20,13 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /** Tests Consul's name forms and the rules of the DNS RFCs, with services in memory. */
-class ZoneTest {
-    private final Asked dns = new Asked()
-            .with("web", Asked.at("10.0.0.1", 80, "http", "green", "v1.2.3").setNode("host.example.com"))
-            .with("com.acme.Pay", Asked.at("10.0.0.4", 90, "", "v1.2"));
+class DnsZoneTest {
+    private final InMemoryDns dns = new InMemoryDns()
+            .with("web", InMemoryDns.at("10.0.0.1", 80, "http", "green", "v1.2.3").setNode("host.example.com"))
+            .with("com.acme.Pay", InMemoryDns.at("10.0.0.4", 90, "", "v1.2"));
 
     @Test
-    void everySuffixOfAnAnsweredNameExists() throws IOException {
+    void everySuffixOfAResolvableNameExists() throws IOException {
         for (String full : List.of(
                 "web.service.dc1.consul.",
                 "web.service.default.ns.store.",
@@ -39,9 +39,9 @@ class ZoneTest {
                 "v1.2.com.acme.pay.service.consul.",
                 "host.example.com.node.dc1.consul.",
                 "0a000001.addr.dc1.consul.")) {
-            assertThat(dns.told(full, Type.A)).as(full).hasSize(1);
+            assertThat(dns.answerRecords(full, Type.A)).as(full).hasSize(1);
             for (Name name = new Name(Name.fromString(full), 1); name.labels() > 1; name = new Name(name, 1)) {
-                assertThat(dns.answer(name.toString(), Type.A).getRcode())
+                assertThat(dns.respond(name.toString(), Type.A).getRcode())
                         .as("%s above %s", name, full)
                         .isEqualTo(Rcode.NOERROR);
             }
@@ -56,23 +56,23 @@ class ZoneTest {
                 "me.pay.service.store.",
                 "ample.com.node.store.",
                 "web.query.consul.")) {
-            assertThat(dns.answer(name, Type.A).getRcode()).as(name).isEqualTo(Rcode.NXDOMAIN);
+            assertThat(dns.respond(name, Type.A).getRcode()).as(name).isEqualTo(Rcode.NXDOMAIN);
         }
     }
 
     @Test
     void aTagTakesPrecedenceOverAServiceWithTheSameLabels() throws IOException {
-        dns.with("green.web", Asked.at("10.0.0.8", 80, "")).with("red.web", Asked.at("10.0.0.9", 80, ""));
+        dns.with("green.web", InMemoryDns.at("10.0.0.8", 80, "")).with("red.web", InMemoryDns.at("10.0.0.9", 80, ""));
 
-        assertThat(dns.told("green.web.service.store.", Type.A)).containsExactly("A 10.0.0.1");
-        assertThat(dns.told("red.web.service.store.", Type.A)).containsExactly("A 10.0.0.9");
+        assertThat(dns.answerRecords("green.web.service.store.", Type.A)).containsExactly("A 10.0.0.1");
+        assertThat(dns.answerRecords("red.web.service.store.", Type.A)).containsExactly("A 10.0.0.9");
     }
 
     @Test
     void servicesThatDifferInLetterCaseShareAName() throws IOException {
-        dns.with("Web", Asked.at("10.0.0.2", 80, ""));
+        dns.with("Web", InMemoryDns.at("10.0.0.2", 80, ""));
 
-        assertThat(dns.told("wEb.service.store.", Type.A)).containsExactly("A 10.0.0.1", "A 10.0.0.2");
+        assertThat(dns.answerRecords("wEb.service.store.", Type.A)).containsExactly("A 10.0.0.1", "A 10.0.0.2");
     }
 
     @Test
@@ -81,15 +81,15 @@ class ZoneTest {
                 .withStates("unreachable", critical("heartbeat"))
                 .withStates("registered-by-consul", critical("heartbeat").setFromInterface("consul"));
 
-        assertThat(dns.answer("reported.service.store.", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-        assertThat(dns.answer("registered-by-consul.service.store.", Type.A).getRcode())
+        assertThat(dns.respond("reported.service.store.", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+        assertThat(dns.respond("registered-by-consul.service.store.", Type.A).getRcode())
                 .isEqualTo(Rcode.NXDOMAIN);
-        assertThat(dns.told("unreachable.service.store.", Type.A)).containsExactly("A 10.0.0.5");
+        assertThat(dns.answerRecords("unreachable.service.store.", Type.A)).containsExactly("A 10.0.0.5");
     }
 
     private static InstanceState.Builder critical(String check) {
         return InstanceState.newBuilder()
-                .setInstance(Asked.at("10.0.0.5", 80, "")
+                .setInstance(InMemoryDns.at("10.0.0.5", 80, "")
                         .addChecks(Check.newBuilder().setName("own").setReported(ReportedCheck.getDefaultInstance())))
                 .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
                 .addChecks(CheckState.newBuilder().setName(check).setStatus(HealthStatus.HEALTH_STATUS_CRITICAL));
@@ -99,16 +99,16 @@ class ZoneTest {
     void aNodeHasItsOwnAddressAndAReverseName() throws IOException {
         dns.with(
                 "db",
-                Asked.at("10.0.0.6", 5432, "")
+                InMemoryDns.at("10.0.0.6", 5432, "")
                         .setNode("ext")
                         .putAdapterFields(Instances.CONSUL_NODE_ADDRESS, "fd00::7"));
 
-        assertThat(dns.told("ext.node.consul.", Type.ANY)).containsExactly("AAAA fd00:0:0:0:0:0:0:7");
-        assertThat(dns.told("7" + ".0".repeat(29) + ".d.f.ip6.arpa.", Type.PTR))
+        assertThat(dns.answerRecords("ext.node.consul.", Type.ANY)).containsExactly("AAAA fd00:0:0:0:0:0:0:7");
+        assertThat(dns.answerRecords("7" + ".0".repeat(29) + ".d.f.ip6.arpa.", Type.PTR))
                 .containsExactly("PTR ext.node.dc1.consul.");
-        assertThat(dns.told("6.0.0.10.in-addr.arpa.", Type.PTR)).containsExactly("PTR db.service.dc1.consul.");
-        assertThat(dns.answer("99.0.0.10.in-addr.arpa.", Type.PTR).getRcode()).isEqualTo(Rcode.REFUSED);
-        assertThat(dns.answer("0.10.in-addr.arpa.", Type.PTR).getRcode()).isEqualTo(Rcode.REFUSED);
+        assertThat(dns.answerRecords("6.0.0.10.in-addr.arpa.", Type.PTR)).containsExactly("PTR db.service.dc1.consul.");
+        assertThat(dns.respond("99.0.0.10.in-addr.arpa.", Type.PTR).getRcode()).isEqualTo(Rcode.REFUSED);
+        assertThat(dns.respond("0.10.in-addr.arpa.", Type.PTR).getRcode()).isEqualTo(Rcode.REFUSED);
     }
 
     @Test
@@ -116,15 +116,15 @@ class ZoneTest {
         String node = "{\"TaggedAddresses\":{\"lan_ipv6\":\"fd00::8\"},\"Meta\":{\"rack\":\"a\"}}";
         dns.with(
                 "dual",
-                Asked.at("10.0.0.8", 1, "")
+                InMemoryDns.at("10.0.0.8", 1, "")
                         .setNode("both")
                         .putAdapterFields("consul.node", node)
                         .putAdapterFields("consul.taggedAddresses", "{\"lan_ipv6\":{\"Address\":\"fd00::9\"}}"));
 
-        assertThat(dns.told("dual.service.consul.", Type.A)).containsExactly("A 10.0.0.8");
-        assertThat(dns.told("dual.service.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:9");
-        assertThat(dns.told("both.node.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:8");
-        assertThat(dns.told("both.node.consul.", Type.TXT))
+        assertThat(dns.answerRecords("dual.service.consul.", Type.A)).containsExactly("A 10.0.0.8");
+        assertThat(dns.answerRecords("dual.service.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:9");
+        assertThat(dns.answerRecords("both.node.consul.", Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:8");
+        assertThat(dns.answerRecords("both.node.consul.", Type.TXT))
                 .singleElement()
                 .asString()
                 .contains("rack=a");
@@ -132,57 +132,57 @@ class ZoneTest {
 
     @Test
     void theVotingMembersAreTheServiceConsul() throws IOException {
-        assertThat(dns.told("consul.service.consul.", Type.A)).containsExactly("A 10.9.0.1");
-        assertThat(dns.told("consul.service.consul.", Type.SRV))
+        assertThat(dns.answerRecords("consul.service.consul.", Type.A)).containsExactly("A 10.9.0.1");
+        assertThat(dns.answerRecords("consul.service.consul.", Type.SRV))
                 .containsExactly("SRV 1 1 7401 10.9.0.1.node.dc1.consul.");
-        assertThat(dns.told("10.9.0.1.node.dc1.consul.", Type.A)).containsExactly("A 10.9.0.1");
+        assertThat(dns.answerRecords("10.9.0.1.node.dc1.consul.", Type.A)).containsExactly("A 10.9.0.1");
     }
 
     @Test
     void theDomainHasANameServerWithAnAddress() throws IOException {
-        Message answer = dns.answer("store.", Type.NS);
+        Message response = dns.respond("store.", Type.NS);
 
-        assertThat(dns.told("store.", Type.NS)).containsExactly("NS ns.store.");
-        assertThat(answer.getSection(Section.ADDITIONAL)).hasSize(1);
-        assertThat(dns.told("ns.store.", Type.A)).containsExactly("A 127.0.0.1");
+        assertThat(dns.answerRecords("store.", Type.NS)).containsExactly("NS ns.store.");
+        assertThat(response.getSection(Section.ADDITIONAL)).hasSize(1);
+        assertThat(dns.answerRecords("ns.store.", Type.A)).containsExactly("A 127.0.0.1");
     }
 
     @Test
     void anAliasComesWithItsAddress() throws IOException {
-        dns.with("inside", Asked.at("web.service.consul", 1, ""))
-                .with("outside", Asked.at("known.example.com", 2, ""))
-                .with("ping", Asked.at("pong.service.consul", 3, ""))
-                .with("pong", Asked.at("ping.service.consul", 4, ""));
+        dns.with("inside", InMemoryDns.at("web.service.consul", 1, ""))
+                .with("outside", InMemoryDns.at("known.example.com", 2, ""))
+                .with("ping", InMemoryDns.at("pong.service.consul", 3, ""))
+                .with("pong", InMemoryDns.at("ping.service.consul", 4, ""));
 
-        assertThat(dns.told("inside.service.consul.", Type.A))
+        assertThat(dns.answerRecords("inside.service.consul.", Type.A))
                 .containsExactly("A 10.0.0.1", "CNAME web.service.consul.");
-        assertThat(dns.answer("inside.service.consul.", Type.SRV).getSection(Section.ADDITIONAL))
+        assertThat(dns.respond("inside.service.consul.", Type.SRV).getSection(Section.ADDITIONAL))
                 .hasSize(1);
-        assertThat(dns.told("outside.service.consul.", Type.A))
+        assertThat(dns.answerRecords("outside.service.consul.", Type.A))
                 .containsExactly("A 192.0.2.7", "CNAME known.example.com.");
-        assertThat(dns.told("outside.service.consul.", Type.AAAA))
+        assertThat(dns.answerRecords("outside.service.consul.", Type.AAAA))
                 .containsExactly("AAAA 2001:db8:0:0:0:0:0:7", "CNAME known.example.com.");
-        assertThat(dns.told("ping.service.consul.", Type.A))
+        assertThat(dns.answerRecords("ping.service.consul.", Type.A))
                 .containsExactly("CNAME ping.service.consul.", "CNAME pong.service.consul.");
     }
 
     @Test
     void theWeightsOfOneReplyShareAScale() throws IOException {
-        dns.withStates("alone", fromConsul(Asked.at("10.0.0.1", 1, "").setWeight(50_000)))
+        dns.withStates("alone", fromConsul(InMemoryDns.at("10.0.0.1", 1, "").setWeight(50_000)))
                 .withStates(
                         "mixed",
-                        fromConsul(Asked.at("10.0.0.1", 1, "")),
-                        InstanceState.newBuilder().setInstance(Asked.at("10.0.0.1", 2, "")))
+                        fromConsul(InMemoryDns.at("10.0.0.1", 1, "")),
+                        InstanceState.newBuilder().setInstance(InMemoryDns.at("10.0.0.1", 2, "")))
                 .with(
                         "heavy",
-                        Asked.at("10.0.0.1", 1, "").setWeight(6_553_500),
-                        Asked.at("10.0.0.1", 2, "").setWeight(1));
+                        InMemoryDns.at("10.0.0.1", 1, "").setWeight(6_553_500),
+                        InMemoryDns.at("10.0.0.1", 2, "").setWeight(1));
 
-        assertThat(dns.told("alone.service.consul.", Type.SRV))
+        assertThat(dns.answerRecords("alone.service.consul.", Type.SRV))
                 .containsExactly("SRV 1 500 1 0a000001.addr.dc1.consul.");
-        assertThat(dns.told("mixed.service.store.", Type.SRV))
+        assertThat(dns.answerRecords("mixed.service.store.", Type.SRV))
                 .containsExactly("SRV 1 100 1 0a000001.addr.store.", "SRV 1 100 2 0a000001.addr.store.");
-        assertThat(dns.told("heavy.service.store.", Type.SRV))
+        assertThat(dns.answerRecords("heavy.service.store.", Type.SRV))
                 .containsExactly("SRV 1 1 2 0a000001.addr.store.", "SRV 1 65535 1 0a000001.addr.store.");
     }
 

@@ -17,7 +17,7 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /** The address of an instance or node: an IP address, or a host name. */
-final class Host {
+final class DnsHost {
     private static final int IPV4_DIGITS = 8;
     private static final int IPV6_DIGITS = 32;
     private static final int MAX_NAME_CHARACTERS = 253;
@@ -26,22 +26,22 @@ final class Host {
     private final @Nullable InetAddress address;
     private final String text;
 
-    private Host(@Nullable InetAddress address, String text) {
+    private DnsHost(@Nullable InetAddress address, String text) {
         this.address = address;
         this.text = text;
     }
 
-    static Host of(InetAddress address) {
-        return new Host(address, "");
+    static DnsHost of(InetAddress address) {
+        return new DnsHost(address, "");
     }
 
     /** Parses a registered address; null if DNS cannot express it. */
-    static @Nullable Host at(String text) {
+    static @Nullable DnsHost at(String text) {
         InetAddress address = parseAddress(text);
         if (address != null) {
             return of(address);
         }
-        return isName(text) ? new Host(null, text) : null;
+        return isName(text) ? new DnsHost(null, text) : null;
     }
 
     /** Parses an IP address; null if the text is not one. */
@@ -55,7 +55,7 @@ final class Host {
     }
 
     /** Parses an IP address in hexadecimal digits; null if it is invalid. */
-    static @Nullable Host ofDigits(String digits) {
+    static @Nullable DnsHost ofDigits(String digits) {
         boolean valid = (digits.length() == IPV4_DIGITS || digits.length() == IPV6_DIGITS)
                 && digits.chars().allMatch(HexFormat::isHexDigit);
         return valid ? of(address(HexFormat.of().parseHex(digits))) : null;

@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Finds services and nodes by name, in any letter case. The members of the cluster are the service {@code consul}, as in Consul. */
-final class Names {
+final class DnsNameLookup {
     static final String SERVERS = "consul";
 
-    private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long MAX_AGE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final KnownServices services;
     private final Supplier<KnownService> members;
@@ -28,14 +28,14 @@ final class Names {
     private final LongSupplier nanos;
     private final Map<String, Cached> indexes = new ConcurrentHashMap<>();
 
-    private record Cached(CompletableFuture<NameIndex> index, long madeAt) {}
+    private record Cached(CompletableFuture<NameIndex> index, long createdAtNanos) {}
 
     /**
      * Creates the lookup.
      *
      * @param indexer builds indexes; queries wait for it, so it must have no slow work
      */
-    Names(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
+    DnsNameLookup(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
         this.services = services;
         this.members = members;
         this.indexer = indexer;
@@ -49,7 +49,7 @@ final class Names {
                 .filter(Objects::nonNull)
                 .toList();
         boolean servers = name.equalsIgnoreCase(SERVERS)
-                && namespace.equals(AskedName.DEFAULT)
+                && namespace.equals(QueryName.DEFAULT)
                 && found.stream().allMatch(service -> service.instances().isEmpty());
         return servers ? List.of(members.get()) : found;
     }
@@ -64,7 +64,7 @@ final class Names {
         List<InstanceState> instances = services.onHost(namespace, name).stream()
                 .map(KnownInstance::state)
                 .toList();
-        if (instances.isEmpty() && namespace.equals(AskedName.DEFAULT)) {
+        if (instances.isEmpty() && namespace.equals(QueryName.DEFAULT)) {
             instances = members.get().instances().stream()
                     .filter(member -> member.getInstance().getNode().equalsIgnoreCase(name))
                     .toList();
@@ -76,14 +76,14 @@ final class Names {
 
     /** An index of the namespace that is at most a second old. */
     CompletableFuture<NameIndex> index(String namespace) {
-        if (!namespace.equals(AskedName.DEFAULT) && !services.namespaces().contains(namespace)) {
+        if (!namespace.equals(QueryName.DEFAULT) && !services.namespaces().contains(namespace)) {
             // Otherwise every invented namespace would take memory.
             indexes.remove(namespace);
             return CompletableFuture.completedFuture(NameIndex.EMPTY);
         }
         return indexes.compute(namespace, (name, known) -> {
                     long now = nanos.getAsLong();
-                    return known != null && (now - known.madeAt < FRESH_NANOS || !known.index.isDone())
+                    return known != null && (now - known.createdAtNanos < MAX_AGE_NANOS || !known.index.isDone())
                             ? known
                             : new Cached(CompletableFuture.supplyAsync(() -> build(name), indexer), now);
                 })
@@ -104,7 +104,7 @@ final class Names {
                 index.addService(service);
             }
         }
-        if (namespace.equals(AskedName.DEFAULT)) {
+        if (namespace.equals(QueryName.DEFAULT)) {
             index.addService(members.get());
         }
         return index;

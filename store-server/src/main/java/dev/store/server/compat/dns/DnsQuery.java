@@ -15,11 +15,11 @@ import org.xbill.DNS.Type;
  * @param path the names that led to this lookup; the last one is its own
  * @param additional whether its records belong in the additional section
  */
-record Query(Caller caller, InetAddress local, Reply reply, List<Name> path, int type, boolean additional) {
+record DnsQuery(Caller caller, InetAddress local, DnsResponseBuilder reply, List<Name> path, int type, boolean additional) {
     /** As in Consul. */
     private static final int MAX_ALIASES = 3;
 
-    Query(Caller caller, InetAddress local, Reply reply, int type) {
+    DnsQuery(Caller caller, InetAddress local, DnsResponseBuilder reply, int type) {
         this(caller, local, reply, List.of(reply.name()), type, false);
     }
 
@@ -37,15 +37,15 @@ record Query(Caller caller, InetAddress local, Reply reply, List<Name> path, int
     }
 
     /** The lookup of the addresses of a CNAME or SRV target. */
-    Query follow(Name target) {
+    DnsQuery follow(Name target) {
         List<Name> longer = new ArrayList<>(path);
         longer.add(target);
         boolean service = type == Type.SRV;
-        return new Query(caller, local, reply, longer, service ? Type.ANY : type, additional || service);
+        return new DnsQuery(caller, local, reply, longer, service ? Type.ANY : type, additional || service);
     }
 
     /** Adds a record of this name to the reply, and returns whether there was room. */
     boolean add(Record record) {
-        return additional ? reply.additional(record) : reply.answer(record);
+        return additional ? reply.addAdditional(record) : reply.addAnswer(record);
     }
 }

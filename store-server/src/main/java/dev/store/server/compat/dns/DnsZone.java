@@ -24,7 +24,7 @@ import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Type;
 
 /** The authoritative data for the domains {@code store} and {@code consul}, and for the reverse names of registered addresses. */
-final class Zone {
+final class DnsZone {
     private static final int REFRESH_SECONDS = 3_600;
     private static final int RETRY_SECONDS = 600;
     private static final int EXPIRE_SECONDS = 86_400;
@@ -32,9 +32,9 @@ final class Zone {
     /** The maximum number of host names in one SRV reply whose addresses are added. */
     private static final int MAX_TARGETS = 16;
 
-    private final Names names;
+    private final DnsNameLookup names;
     private final HostLookups hosts;
-    private final Gate gate;
+    private final Gate authorizer;
     private final BooleanSupplier loaded;
     private final long ttl;
 
@@ -43,91 +43,91 @@ final class Zone {
      *
      * @param loaded whether this member has loaded the services yet
      */
-    Zone(Names names, HostLookups hosts, Gate gate, BooleanSupplier loaded, Duration ttl) {
+    DnsZone(DnsNameLookup names, HostLookups hosts, Gate authorizer, BooleanSupplier loaded, Duration ttl) {
         this.names = names;
         this.hosts = hosts;
-        this.gate = gate;
+        this.authorizer = authorizer;
         this.loaded = loaded;
         this.ttl = ttl.toSeconds();
     }
 
     /** Completes with the finished reply; fails if the caller may not know it. */
-    CompletableFuture<Reply> answer(Query query) {
-        Reply reply = query.reply();
-        AskedName asked = AskedName.of(query.name());
-        if (asked == null) {
+    CompletableFuture<DnsResponseBuilder> resolve(DnsQuery query) {
+        DnsResponseBuilder reply = query.reply();
+        QueryName queryName = QueryName.of(query.name());
+        if (queryName == null) {
             InetAddress address = reversed(query.name());
             return address == null ? completedFuture(reply.code(Rcode.REFUSED)) : pointer(query, address);
         }
         if (!loaded.getAsBoolean()) {
             return completedFuture(reply.code(Rcode.SERVFAIL));
         }
-        return lookUp(query, asked).thenApply(exists -> {
+        return lookUp(query, queryName).thenApply(exists -> {
             if (reply.isEmpty()) {
-                reply.authority(startOfAuthority(asked.domain()));
+                reply.addAuthority(startOfAuthority(queryName.domain()));
             }
-            return reply.known().code(exists ? Rcode.NOERROR : Rcode.NXDOMAIN);
+            return reply.authoritative().code(exists ? Rcode.NOERROR : Rcode.NXDOMAIN);
         });
     }
 
     /** Adds the records of a name, and completes with whether the name exists: with records of any type, or with names below it. */
-    private CompletableFuture<Boolean> lookUp(Query query, AskedName asked) {
+    private CompletableFuture<Boolean> lookUp(DnsQuery query, QueryName queryName) {
         // Only nodes and services are stored data. The other records follow from the query alone, and are public.
-        return switch (asked.kind()) {
-            case DOMAIN -> apex(query, asked.domain());
+        return switch (queryName.kind()) {
+            case DOMAIN -> apex(query, queryName.domain());
             case NAME_SERVER -> host(query, nameServer(query)).thenApply(found -> true);
-            case BRANCH -> completedFuture(true);
+            case EMPTY_NON_TERMINAL -> completedFuture(true);
             case ADDRESS ->
                 host(
                         query,
-                        asked.words().size() == 1 ? Host.ofDigits(asked.words().get(0)) : null);
-            case NODE -> node(query, asked);
-            case SERVICE, TAGGED -> service(query, asked);
-            case NOTHING -> completedFuture(false);
+                        queryName.leadingLabels().size() == 1 ? DnsHost.ofDigits(queryName.leadingLabels().get(0)) : null);
+            case NODE -> node(query, queryName);
+            case SERVICE, TAGGED -> service(query, queryName);
+            case NONEXISTENT -> completedFuture(false);
         };
     }
 
-    private CompletableFuture<Boolean> apex(Query query, Name domain) {
+    private CompletableFuture<Boolean> apex(DnsQuery query, Name domain) {
         if (query.wants(Type.SOA)) {
             query.add(startOfAuthority(domain));
         }
         if (query.wants(Type.NS)) {
-            Name server = below(AskedName.NAME_SERVER, domain);
+            Name server = below(QueryName.NAME_SERVER, domain);
             query.add(new NSRecord(domain, DClass.IN, ttl, server));
-            Host host = nameServer(query);
+            DnsHost host = nameServer(query);
             Record glue = host == null ? null : host.record(server, Type.ANY, ttl);
             if (glue != null) {
-                query.reply().additional(glue);
+                query.reply().addAdditional(glue);
             }
         }
         return completedFuture(true);
     }
 
     /** The address that received the query. Other members may have no DNS port, or have it on loopback only. */
-    private static @Nullable Host nameServer(Query query) {
-        return query.local().isAnyLocalAddress() ? null : Host.of(query.local());
+    private static @Nullable DnsHost nameServer(DnsQuery query) {
+        return query.local().isAnyLocalAddress() ? null : DnsHost.of(query.local());
     }
 
-    private CompletableFuture<Boolean> service(Query query, AskedName asked) {
-        Permissions permissions = new Permissions(gate, query.caller(), asked.namespace());
-        return new ServiceLookup(names, asked, permissions).run().thenCompose(result -> {
+    private CompletableFuture<Boolean> service(DnsQuery query, QueryName queryName) {
+        DnsPermissions permissions = new DnsPermissions(authorizer, query.caller(), queryName.namespace());
+        return new ServiceLookup(names, queryName, permissions).run().thenCompose(result -> {
             boolean nodeNames = query.type() == Type.SRV
-                    && asked.isConsul()
-                    && asked.namespace().equals(AskedName.DEFAULT)
+                    && queryName.isConsul()
+                    && queryName.namespace().equals(QueryName.DEFAULT)
                     && permissions.allows(NameRange.ALL);
-            List<Name> targets = new HostRecords(query, asked, ttl, nodeNames).add(result.instances());
+            List<Name> targets = new HostRecords(query, queryName, ttl, nodeNames).add(result.instances());
             return follow(query, targets).thenApply(done -> result.exists());
         });
     }
 
-    private CompletableFuture<Boolean> node(Query query, AskedName asked) {
-        String name = String.join(".", asked.words());
-        return new Permissions(gate, query.caller(), asked.namespace())
+    private CompletableFuture<Boolean> node(DnsQuery query, QueryName queryName) {
+        String name = String.join(".", queryName.leadingLabels());
+        return new DnsPermissions(authorizer, query.caller(), queryName.namespace())
                 .require(NameRange.ALL)
                 .thenCompose(allowed -> {
-                    InstanceState node = names.node(asked.namespace(), name);
+                    InstanceState node = names.node(queryName.namespace(), name);
                     if (node == null) {
-                        return names.index(asked.namespace()).thenApply(index -> index.hasNodesBelow(name));
+                        return names.index(queryName.namespace()).thenApply(index -> index.hasNodesBelow(name));
                     }
                     if (query.wants(Type.TXT) && query.path().size() == 1) {
                         ConsulFields.nodeMetadata(node)
@@ -135,12 +135,12 @@ final class Zone {
                     }
                     boolean wanted = query.wants(Type.A) || query.wants(Type.AAAA);
                     String address = ConsulFields.nodeAddress(node, query.type());
-                    return host(query, wanted ? Host.at(address) : null).thenApply(found -> true);
+                    return host(query, wanted ? DnsHost.at(address) : null).thenApply(found -> true);
                 });
     }
 
     /** Adds the address or the CNAME of a host, and completes with whether there is a host. */
-    private CompletableFuture<Boolean> host(Query query, @Nullable Host host) {
+    private CompletableFuture<Boolean> host(DnsQuery query, @Nullable DnsHost host) {
         if (host == null) {
             return completedFuture(false);
         }
@@ -151,14 +151,14 @@ final class Zone {
     }
 
     /** Adds the addresses of host names, one after the other. A name that cannot be resolved or read is skipped. */
-    private CompletableFuture<Void> follow(Query query, List<Name> targets) {
+    private CompletableFuture<Void> follow(DnsQuery query, List<Name> targets) {
         CompletableFuture<Void> done = completedFuture(null);
         for (Name target : targets.subList(0, Math.min(targets.size(), MAX_TARGETS))) {
             if (query.mayFollow(target)) {
-                Query next = query.follow(target);
-                AskedName asked = AskedName.of(target);
+                DnsQuery next = query.follow(target);
+                QueryName queryName = QueryName.of(target);
                 done = done.thenCompose(previous ->
-                                (asked == null ? hosts.addAddress(next, ttl) : lookUp(next, asked)).thenRun(() -> {}))
+                                (queryName == null ? hosts.addAddress(next, ttl) : lookUp(next, queryName)).thenRun(() -> {}))
                         .exceptionally(failure -> null);
             }
         }
@@ -169,24 +169,24 @@ final class Zone {
      * Resolves the reverse name of a registered address. Store does not own the reverse zones, so other addresses are
      * refused.
      */
-    private CompletableFuture<Reply> pointer(Query query, InetAddress address) {
-        Reply reply = query.reply();
+    private CompletableFuture<DnsResponseBuilder> pointer(DnsQuery query, InetAddress address) {
+        DnsResponseBuilder reply = query.reply();
         if (!loaded.getAsBoolean()) {
             return completedFuture(reply.code(Rcode.SERVFAIL));
         }
-        return new Permissions(gate, query.caller(), AskedName.DEFAULT)
+        return new DnsPermissions(authorizer, query.caller(), QueryName.DEFAULT)
                 .require(NameRange.ALL)
-                .thenCompose(allowed -> names.index(AskedName.DEFAULT))
+                .thenCompose(allowed -> names.index(QueryName.DEFAULT))
                 .thenApply(index -> {
                     String labels = index.labelsOf(address);
-                    Name target = labels == null ? null : Host.name(labels, AskedName.CONSUL_ORIGIN);
+                    Name target = labels == null ? null : DnsHost.name(labels, QueryName.CONSUL_ORIGIN);
                     if (target == null) {
                         return reply.code(Rcode.REFUSED);
                     }
                     if (query.wants(Type.PTR)) {
                         query.add(new PTRRecord(query.name(), DClass.IN, ttl, target));
                     }
-                    return reply.known().code(Rcode.NOERROR);
+                    return reply.authoritative().code(Rcode.NOERROR);
                 });
     }
 
@@ -206,7 +206,7 @@ final class Zone {
                 domain,
                 DClass.IN,
                 0,
-                below(AskedName.NAME_SERVER, domain),
+                below(QueryName.NAME_SERVER, domain),
                 below("hostmaster", domain),
                 1,
                 REFRESH_SECONDS,
@@ -216,6 +216,6 @@ final class Zone {
     }
 
     private static Name below(String label, Name domain) {
-        return Objects.requireNonNull(Host.name(label, domain));
+        return Objects.requireNonNull(DnsHost.name(label, domain));
     }
 }

@@ -7,15 +7,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;
 
 /** Counts DNS queries by response code. */
-final class QueryFigures {
+final class DnsMetrics {
     private final Map<Integer, LongAdder> byCode = new ConcurrentSkipListMap<>();
 
-    void answered(int code) {
+    void count(int code) {
         byCode.computeIfAbsent(code, first -> new LongAdder()).increment();
     }
 
-    void measure(Figures figures) {
-        byCode.forEach((code, count) -> figures.counter(
+    void measure(Figures metrics) {
+        byCode.forEach((code, count) -> metrics.counter(
                 "store_dns_queries", "DNS queries, by response code.", count.sum(), "code", Rcode.string(code)));
     }
 }

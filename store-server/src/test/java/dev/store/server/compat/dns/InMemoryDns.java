@@ -29,19 +29,19 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** A test fixture that sends DNS queries to a responder whose services exist only in memory. */
-final class Asked implements KnownServices {
+final class InMemoryDns implements KnownServices {
     private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
 
     private final NavigableMap<String, KnownService> services = new TreeMap<>();
-    private final Responder responder;
+    private final DnsResponder responder;
 
-    Asked() {
+    InMemoryDns() {
         List<ReplicaInfo.MemberAddress> members = List.of(
                 new ReplicaInfo.MemberAddress(1, "m1", "10.9.0.1:7400", "10.9.0.1:7401", false),
                 new ReplicaInfo.MemberAddress(2, "m2", "10.9.0.2:7400", "10.9.0.2:7401", true));
-        Names names = new Names(this, () -> Members.asService(members), Runnable::run, () -> 0);
-        Zone zone = new Zone(names, new HostLookups(Asked::resolve), Gate.open(), () -> true, Duration.ofSeconds(7));
-        responder = new Responder(zone, new QueryFigures());
+        DnsNameLookup names = new DnsNameLookup(this, () -> DnsMembers.asService(members), Runnable::run, () -> 0);
+        DnsZone zone = new DnsZone(names, new HostLookups(InMemoryDns::resolve), Gate.open(), () -> true, Duration.ofSeconds(7));
+        responder = new DnsResponder(zone, new DnsMetrics());
     }
 
     /** Stands in for the system's resolver, and knows one name. */
@@ -52,12 +52,12 @@ final class Asked implements KnownServices {
         return new InetAddress[] {InetAddress.getByName("2001:db8::7"), InetAddress.getByName("192.0.2.7")};
     }
 
-    Responder responder() {
+    DnsResponder responder() {
         return responder;
     }
 
     /** Adds a service with healthy instances. */
-    Asked with(String service, Instance.Builder... instances) {
+    InMemoryDns with(String service, Instance.Builder... instances) {
         return withStates(
                 service,
                 Stream.of(instances)
@@ -66,7 +66,7 @@ final class Asked implements KnownServices {
     }
 
     /** Adds a service whose instances all get traffic, as those of a protected service do. */
-    Asked withStates(String service, InstanceState.Builder... states) {
+    InMemoryDns withStates(String service, InstanceState.Builder... states) {
         List<InstanceState> all = Stream.of(states)
                 .map(state -> state.setInstance(state.getInstance().toBuilder().setService(service))
                         .build())
@@ -104,20 +104,20 @@ final class Asked implements KnownServices {
         // The services do not change during a test.
     }
 
-    Message answer(String name, int type) throws IOException {
-        return answer(query(name, type));
+    Message respond(String name, int type) throws IOException {
+        return respond(query(name, type));
     }
 
-    Message answer(Message query) throws IOException {
-        return new Message(answer(query, LOCAL, true));
+    Message respond(Message query) throws IOException {
+        return new Message(respond(query, LOCAL, true));
     }
 
-    byte[] answer(Message query, InetAddress from, boolean udp) {
-        byte[] answer = responder.answer(query.toWire(), from, LOCAL, udp).join();
-        if (answer == null) {
+    byte[] respond(Message query, InetAddress from, boolean udp) {
+        byte[] response = responder.respond(query.toWire(), from, LOCAL, udp).join();
+        if (response == null) {
             throw new AssertionError("no response to " + query);
         }
-        return answer;
+        return response;
     }
 
     static Message query(String name, int type) throws IOException {
@@ -131,8 +131,8 @@ final class Asked implements KnownServices {
     }
 
     /** The records of the answer section, as text. */
-    List<String> told(String name, int type) throws IOException {
-        return answer(name, type).getSection(Section.ANSWER).stream()
+    List<String> answerRecords(String name, int type) throws IOException {
+        return respond(name, type).getSection(Section.ANSWER).stream()
                 .map(record -> Type.string(record.getType()) + " " + record.rdataToString())
                 .sorted()
                 .toList();

@@ -13,24 +13,24 @@ import org.xbill.DNS.Section;
  * Builds a DNS response, and accepts records as long as they fit. The codec would drop all records if there were one
  * too many, and some clients cannot use a response that has only the truncation flag.
  */
-final class Reply {
+final class DnsResponseBuilder {
     private static final int HEADER_BYTES = 12;
     private static final int OPT_BYTES = 11;
     private static final int QUESTION_BYTES = 4;
 
     /** The overhead of a record: name pointer, type, class, TTL and length. */
-    private static final int FRAME_BYTES = 12;
+    private static final int RECORD_OVERHEAD_BYTES = 12;
 
     private final Message message;
     private final @Nullable OPTRecord extension;
-    private int left;
+    private int bytesLeft;
 
     /**
      * Starts the response to a query.
      *
      * @param limit the maximum size of the response in bytes
      */
-    Reply(Message query, int limit) {
+    DnsResponseBuilder(Message query, int limit) {
         message = new Message(query.getHeader().getID());
         message.getHeader().setFlag(Flags.QR);
         message.getHeader().setOpcode(query.getHeader().getOpcode());
@@ -38,26 +38,26 @@ final class Reply {
             message.getHeader().setFlag(Flags.RD);
         }
         Record question = query.getQuestion();
-        int asked = 0;
+        int questionBytes = 0;
         if (question != null) {
             message.addRecord(question, Section.QUESTION);
-            asked = question.getName().length() + QUESTION_BYTES;
+            questionBytes = question.getName().length() + QUESTION_BYTES;
         }
         extension = query.getOPT();
-        left = limit - HEADER_BYTES - asked - (extension == null ? 0 : OPT_BYTES);
+        bytesLeft = limit - HEADER_BYTES - questionBytes - (extension == null ? 0 : OPT_BYTES);
     }
 
     /** Marks the response as authoritative. */
-    Reply known() {
+    DnsResponseBuilder authoritative() {
         message.getHeader().setFlag(Flags.AA);
         return this;
     }
 
     /** Finishes the response with a response code. */
-    Reply code(int code) {
+    DnsResponseBuilder code(int code) {
         message.getHeader().setRcode(code & 0xf);
         if (extension != null) {
-            message.addRecord(new OPTRecord(Responder.SAFE_UDP_BYTES, code >> 4, 0), Section.ADDITIONAL);
+            message.addRecord(new OPTRecord(DnsResponder.SAFE_UDP_BYTES, code >> 4, 0), Section.ADDITIONAL);
         }
         return this;
     }
@@ -67,8 +67,8 @@ final class Reply {
     }
 
     /** Adds a record whose name is already in the message, and returns whether there was room. */
-    boolean answer(Record record) {
-        boolean fits = take(FRAME_BYTES + record.rdataToWireCanonical().length);
+    boolean addAnswer(Record record) {
+        boolean fits = reserve(RECORD_OVERHEAD_BYTES + record.rdataToWireCanonical().length);
         if (fits) {
             message.addRecord(record, Section.ANSWER);
         } else {
@@ -78,8 +78,8 @@ final class Reply {
     }
 
     /** Adds a record that saves the client another query, and returns whether there was room. */
-    boolean additional(Record record) {
-        boolean fits = take(FRAME_BYTES + record.getName().length() + record.rdataToWireCanonical().length);
+    boolean addAdditional(Record record) {
+        boolean fits = reserve(RECORD_OVERHEAD_BYTES + record.getName().length() + record.rdataToWireCanonical().length);
         if (fits) {
             message.addRecord(record, Section.ADDITIONAL);
         }
@@ -87,15 +87,15 @@ final class Reply {
     }
 
     /** Adds a record to the authority section, which resolvers use for negative caching. */
-    void authority(Record record) {
+    void addAuthority(Record record) {
         message.addRecord(record, Section.AUTHORITY);
     }
 
-    private boolean take(int bytes) {
-        if (bytes > left) {
+    private boolean reserve(int bytes) {
+        if (bytes > bytesLeft) {
             return false;
         }
-        left -= bytes;
+        bytesLeft -= bytes;
         return true;
     }
 
@@ -113,16 +113,16 @@ final class Reply {
     }
 
     /** An error response without records. */
-    static Reply refusal(Message query, int code) {
-        return new Reply(query, Responder.PLAIN_UDP_BYTES).code(code);
+    static DnsResponseBuilder error(Message query, int code) {
+        return new DnsResponseBuilder(query, DnsResponder.PLAIN_UDP_BYTES).code(code);
     }
 
     /** A FORMERR response to a query of which only the header can be parsed. */
-    static byte[] unreadable(int id, int flags) {
-        Message answer = new Message(id);
-        answer.getHeader().setFlag(Flags.QR);
-        answer.getHeader().setOpcode(flags >> 3 & 0xf);
-        answer.getHeader().setRcode(Rcode.FORMERR);
-        return answer.toWire();
+    static byte[] formatError(int id, int flags) {
+        Message response = new Message(id);
+        response.getHeader().setFlag(Flags.QR);
+        response.getHeader().setOpcode(flags >> 3 & 0xf);
+        response.getHeader().setRcode(Rcode.FORMERR);
+        return response.toWire();
     }
 }
