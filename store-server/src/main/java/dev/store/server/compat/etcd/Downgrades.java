@@ -1,5 +1,6 @@
 package dev.store.server.compat.etcd;
 
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
 import dev.store.server.compat.etcd.v3.DowngradeRequest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ final class Downgrades {
     private Downgrades() {}
 
     /** Returns the cluster's version for a cancellation, which has nothing to cancel. Every other action fails. */
-    static String answer(DowngradeRequest request) {
+    static String handle(DowngradeRequest request) {
         Version cluster = Version.parse(EtcdModule.CLUSTER_VERSION);
         return switch (request.getAction()) {
             case CANCEL -> cluster.major + "." + cluster.minor;
@@ -20,7 +21,7 @@ final class Downgrades {
                 if (!Version.parse(request.getVersion()).equals(new Version(cluster.major, cluster.minor - 1))) {
                     throw EtcdErrors.invalid("invalid downgrade target version");
                 }
-                throw EtcdErrors.refused("version: Store cannot be downgraded to another version of etcd");
+                throw EtcdErrors.failedPrecondition("version: Store cannot be downgraded to another version of etcd");
             }
             case UNRECOGNIZED -> throw EtcdErrors.plain("etcdserver: unknown method");
         };
@@ -28,11 +29,11 @@ final class Downgrades {
 
     private record Version(int major, int minor) {
         static Version parse(String text) {
-            Matcher parts = VERSION.matcher(text);
-            if (!parts.matches()) {
+            Matcher context = VERSION.matcher(text);
+            if (!context.matches()) {
                 throw EtcdErrors.invalid("wrong downgrade target version format");
             }
-            return new Version(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
+            return new Version(Integer.parseInt(context.group(1)), Integer.parseInt(context.group(2)));
         }
     }
 }

@@ -7,6 +7,10 @@ import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
+import dev.store.server.compat.etcd.protocol.EtcdContext;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
+import dev.store.server.compat.etcd.protocol.EtcdHeaders;
+import dev.store.server.compat.etcd.protocol.EtcdMethodPermissions;
 import dev.store.server.compat.etcd.v3.ClusterGrpc;
 import dev.store.server.compat.etcd.v3.Member;
 import dev.store.server.compat.etcd.v3.MemberAddRequest;
@@ -33,26 +37,26 @@ import java.util.concurrent.ScheduledExecutorService;
 final class EtcdCluster implements BindableService {
     private final Replica replica;
     private final EtcdHeaders headers;
-    private final PatientChanges changes;
+    private final MembershipChangeRetrier changes;
     private final Reads reads;
     private final TlsMode tls;
 
-    EtcdCluster(EtcdParts parts, ScheduledExecutorService timer, TlsMode tls) {
-        this.reads = parts.reads();
+    EtcdCluster(EtcdContext context, ScheduledExecutorService timer, TlsMode tls) {
+        this.reads = context.reads();
         this.tls = tls;
-        this.replica = parts.replica();
-        this.headers = parts.headers();
-        this.changes = new PatientChanges(replica::changeMembership, timer);
+        this.replica = context.replica();
+        this.headers = context.headers();
+        this.changes = new MembershipChangeRetrier(replica::changeMembership, timer);
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.ETCD)
                 .answer(ClusterGrpc.getMemberListMethod(), Rule.known(), this::memberList)
-                .answer(ClusterGrpc.getMemberAddMethod(), EtcdRules.manage(), this::memberAdd)
-                .answer(ClusterGrpc.getMemberPromoteMethod(), EtcdRules.manage(), this::memberPromote)
-                .answer(ClusterGrpc.getMemberRemoveMethod(), EtcdRules.manage(), this::memberRemove)
-                .answer(ClusterGrpc.getMemberUpdateMethod(), EtcdRules.manage(), this::memberUpdate)
+                .answer(ClusterGrpc.getMemberAddMethod(), EtcdMethodPermissions.manage(), this::memberAdd)
+                .answer(ClusterGrpc.getMemberPromoteMethod(), EtcdMethodPermissions.manage(), this::memberPromote)
+                .answer(ClusterGrpc.getMemberRemoveMethod(), EtcdMethodPermissions.manage(), this::memberRemove)
+                .answer(ClusterGrpc.getMemberUpdateMethod(), EtcdMethodPermissions.manage(), this::memberUpdate)
                 .bound();
     }
 
@@ -72,10 +76,10 @@ final class EtcdCluster implements BindableService {
         MemberUrls urls = MemberUrls.forCurrentCall(tls);
         AddLearnerChange member = urls.parse(request.getPeerURLsList());
         CompletableFuture<Void> added =
-                changes.whenFree(change(caller).setAddLearner(member).build());
+                changes.change(change(caller).setAddLearner(member).build());
         CompletableFuture<Void> done = request.getIsLearner()
                 ? added
-                : added.thenCompose(learning -> changes.onceReady(promotion(caller, member.getName())));
+                : added.thenCompose(learning -> changes.promote(promotion(caller, member.getName())));
         return done.thenApply(changed -> MemberAddResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
                 .setMember(Member.newBuilder()
@@ -100,7 +104,7 @@ final class EtcdCluster implements BindableService {
         if (!member.learner()) {
             throw EtcdErrors.memberNotLearner();
         }
-        return changes.whenFree(promotion(caller, member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
+        return changes.change(promotion(caller, member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
                 .addAllMembers(members(urls))
                 .build());
@@ -109,7 +113,7 @@ final class EtcdCluster implements BindableService {
     private CompletableFuture<MemberRemoveResponse> memberRemove(Caller caller, MemberRemoveRequest request) {
         MemberUrls urls = MemberUrls.forCurrentCall(tls);
         MemberAddress member = named(request.getID());
-        return changes.whenFree(change(caller).setRemove(member.name()).build())
+        return changes.change(change(caller).setRemove(member.name()).build())
                 .thenApply(done -> MemberRemoveResponse.newBuilder()
                         .setHeader(headers.withoutRevision())
                         .addAllMembers(members(urls).stream()
@@ -123,8 +127,8 @@ final class EtcdCluster implements BindableService {
         MemberUrls urls = MemberUrls.forCurrentCall(tls);
         MemberAddress member = named(request.getID());
         String url = urls.peer(member.raftEndpoint());
-        if (!urls.nameOnly(request.getPeerURLsList(), member.raftEndpoint())) {
-            throw EtcdErrors.refused("member \"" + member.name() + "\" is reached at " + url
+        if (!urls.isExactly(request.getPeerURLsList(), member.raftEndpoint())) {
+            throw EtcdErrors.failedPrecondition("member \"" + member.name() + "\" is reached at " + url
                     + " and its address cannot be changed through etcd's API (expected: that URL; to move"
                     + " the member, restart it at the new address)");
         }

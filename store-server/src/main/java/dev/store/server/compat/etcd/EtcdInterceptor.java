@@ -1,6 +1,7 @@
 package dev.store.server.compat.etcd;
 
 import dev.store.api.error.StoreException;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -15,12 +16,12 @@ import java.util.function.BooleanSupplier;
  * Intercepts every etcd call. It translates errors into etcd's format, and rejects a call that requires a leader while
  * none is known.
  */
-final class EtcdInterceptor implements ServerInterceptor {
+public final class EtcdInterceptor implements ServerInterceptor {
     /**
      * The header of etcd's {@code WithRequireLeader}, with which a client asks to fail fast instead of waiting for a
      * leader.
      */
-    static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final BooleanSupplier leaderKnown;
 
@@ -28,14 +29,14 @@ final class EtcdInterceptor implements ServerInterceptor {
         this.leaderKnown = leaderKnown;
     }
 
-    static boolean demandsLeader(Metadata headers) {
+    static boolean requiresLeader(Metadata headers) {
         return "true".equals(headers.get(HAS_LEADER));
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (demandsLeader(headers) && !leaderKnown.getAsBoolean()) {
+        if (requiresLeader(headers) && !leaderKnown.getAsBoolean()) {
             throw EtcdErrors.noLeader();
         }
         try {

@@ -7,6 +7,10 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.server.compat.etcd.protocol.EtcdContext;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
+import dev.store.server.compat.etcd.protocol.EtcdHeaders;
+import dev.store.server.compat.etcd.protocol.EtcdMethodPermissions;
 import dev.store.server.compat.etcd.v3.AlarmMember;
 import dev.store.server.compat.etcd.v3.AlarmRequest;
 import dev.store.server.compat.etcd.v3.AlarmRequest.AlarmAction;
@@ -53,27 +57,27 @@ final class EtcdMaintenance implements BindableService {
     private final EtcdHeaders headers;
     private final SnapshotStreams snapshots;
 
-    EtcdMaintenance(EtcdParts parts, SnapshotStreams snapshots) {
-        this.replica = parts.replica();
-        this.reads = parts.reads();
-        this.headers = parts.headers();
+    EtcdMaintenance(EtcdContext context, SnapshotStreams snapshots) {
+        this.replica = context.replica();
+        this.reads = context.reads();
+        this.headers = context.headers();
         this.snapshots = snapshots;
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(MaintenanceGrpc.getAlarmMethod(), EtcdRules.ALARM, this::alarm)
+                .answer(MaintenanceGrpc.getAlarmMethod(), EtcdMethodPermissions.ALARM, this::alarm)
                 .answer(MaintenanceGrpc.getStatusMethod(), Rule.known(), this::status)
-                .answer(MaintenanceGrpc.getDefragmentMethod(), EtcdRules.manage(), this::defragment)
-                .answer(MaintenanceGrpc.getHashMethod(), EtcdRules.manage(), this::hash)
-                .answer(MaintenanceGrpc.getHashKVMethod(), EtcdRules.manage(), this::hashKV)
+                .answer(MaintenanceGrpc.getDefragmentMethod(), EtcdMethodPermissions.manage(), this::defragment)
+                .answer(MaintenanceGrpc.getHashMethod(), EtcdMethodPermissions.manage(), this::hash)
+                .answer(MaintenanceGrpc.getHashKVMethod(), EtcdMethodPermissions.manage(), this::hashKV)
                 .serve(
                         MaintenanceGrpc.getSnapshotMethod(),
-                        EtcdRules.<SnapshotRequest>manage().shown(),
+                        EtcdMethodPermissions.<SnapshotRequest>manage().shown(),
                         this::snapshot)
-                .answer(MaintenanceGrpc.getMoveLeaderMethod(), EtcdRules.manage(), this::moveLeader)
-                .answer(MaintenanceGrpc.getDowngradeMethod(), EtcdRules.manage(), this::downgrade)
+                .answer(MaintenanceGrpc.getMoveLeaderMethod(), EtcdMethodPermissions.manage(), this::moveLeader)
+                .answer(MaintenanceGrpc.getDowngradeMethod(), EtcdMethodPermissions.manage(), this::downgrade)
                 .bound();
     }
 
@@ -83,7 +87,7 @@ final class EtcdMaintenance implements BindableService {
      */
     private CompletableFuture<AlarmResponse> alarm(Caller caller, AlarmRequest request) {
         if (request.getAction() == AlarmAction.ACTIVATE) {
-            throw EtcdErrors.refused("action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
+            throw EtcdErrors.failedPrecondition("action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
         }
         return replica.localCalls().status().thenApply(status -> {
             AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());
@@ -102,7 +106,7 @@ final class EtcdMaintenance implements BindableService {
     private CompletableFuture<DowngradeResponse> downgrade(Caller caller, DowngradeRequest request) {
         return CompletableFuture.completedFuture(DowngradeResponse.newBuilder()
                 .setHeader(headers.now())
-                .setVersion(Downgrades.answer(request))
+                .setVersion(Downgrades.handle(request))
                 .build());
     }
 
@@ -116,7 +120,7 @@ final class EtcdMaintenance implements BindableService {
             ReplicaInfo info = replica.info();
             long size = status.getStorage().getDbSizeBytes();
             long live = status.getStorage().getLiveBytes();
-            StatusResponse.Builder answer = StatusResponse.newBuilder()
+            StatusResponse.Builder response = StatusResponse.newBuilder()
                     .setHeader(headers.at(info.revision()))
                     .setVersion(EtcdModule.VERSION)
                     .setStorageVersion(EtcdModule.CLUSTER_VERSION)
@@ -135,10 +139,10 @@ final class EtcdMaintenance implements BindableService {
                     .setIsLearner(info.members().stream()
                             .anyMatch(
                                     member -> member.learner() && member.name().equals(info.name())));
-            if (answer.getLeader() == 0) {
-                answer.addErrors("etcdserver: no leader");
+            if (response.getLeader() == 0) {
+                response.addErrors("etcdserver: no leader");
             }
-            return answer.build();
+            return response.build();
         });
     }
 

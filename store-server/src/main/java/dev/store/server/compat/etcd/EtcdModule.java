@@ -3,8 +3,20 @@ package dev.store.server.compat.etcd;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.compat.etcd.auth.EtcdAuth;
+import dev.store.server.compat.etcd.auth.StreamLogins;
+import dev.store.server.compat.etcd.concurrency.EtcdElections;
+import dev.store.server.compat.etcd.concurrency.EtcdLocks;
+import dev.store.server.compat.etcd.concurrency.EtcdWaitQueue;
 import dev.store.server.compat.etcd.json.EtcdJson;
 import dev.store.server.compat.etcd.json.EtcdMetrics;
+import dev.store.server.compat.etcd.kv.EtcdKv;
+import dev.store.server.compat.etcd.kv.EtcdLeases;
+import dev.store.server.compat.etcd.protocol.EtcdContext;
+import dev.store.server.compat.etcd.protocol.EtcdHeaders;
+import dev.store.server.compat.etcd.protocol.FeatureLevelBarrier;
+import dev.store.server.compat.etcd.protocol.InitialRevision;
+import dev.store.server.compat.etcd.watch.EtcdWatch;
 import dev.store.server.core.access.LoginRenewal;
 import dev.store.server.core.grpc.LeaseGuard;
 import dev.store.server.core.metrics.Figures;
@@ -30,37 +42,37 @@ public final class EtcdModule implements ServerModule {
     private volatile @Nullable Open open;
 
     /** The services that have long-running calls, and the one that reports the member's status. */
-    private record Open(EtcdWatch watch, Line line, EtcdElections elections, EtcdMaintenance maintenance) {}
+    private record Open(EtcdWatch watch, EtcdWaitQueue queue, EtcdElections elections, EtcdMaintenance maintenance) {}
 
     @Override
     public void open(Core core, Ports ports) {
         Replica replica = core.replica();
         LimitsSettings limits = core.settings().limits();
         EtcdHeaders headers = new EtcdHeaders(replica);
-        EtcdParts parts = new EtcdParts(
+        EtcdContext context = new EtcdContext(
                 replica,
                 core.reads(),
                 headers,
-                new Origin(replica, core.reads()),
-                new UpgradeGate(new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
+                new InitialRevision(replica, core.reads()),
+                new FeatureLevelBarrier(new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 core.threads().watches());
-        EtcdLeases leases = new EtcdLeases(parts, new LeaseGuard(core.replica(), core.reads(), core.gate()));
+        EtcdLeases leases = new EtcdLeases(context, new LeaseGuard(core.replica(), core.reads(), core.gate()));
         EtcdWatch watch = new EtcdWatch(
-                parts,
+                context,
                 new WatchLimits(
                         limits.watchesPerStream(), limits.watchesPerMember(), core.gate(), core.quotas()::watch));
-        Line line = new Line(parts, leases);
-        EtcdElections elections = new EtcdElections(line, core.quotas());
-        EtcdMaintenance maintenance = new EtcdMaintenance(parts, core.snapshots());
-        open = new Open(watch, line, elections, maintenance);
+        EtcdWaitQueue queue = new EtcdWaitQueue(context, leases);
+        EtcdElections elections = new EtcdElections(queue, core.quotas());
+        EtcdMaintenance maintenance = new EtcdMaintenance(context, core.snapshots());
+        open = new Open(watch, queue, elections, maintenance);
         ServerInterceptor translator = new EtcdInterceptor(() -> replica.info().leader() != null);
         List<BindableService> services = List.of(
-                new EtcdKv(parts),
+                new EtcdKv(context),
                 watch,
                 leases,
                 maintenance,
                 new EtcdAuth(core.accounts(), core.gate(), headers),
-                new EtcdLocks(line),
+                new EtcdLocks(queue),
                 elections);
         LoginRenewal renewal = core.accounts().renewal();
         core.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
@@ -68,17 +80,17 @@ public final class EtcdModule implements ServerModule {
         });
         services.forEach(service -> ports.grpc().add(service.bindService(), translator, new StreamLogins(renewal)));
         EtcdCluster cluster = new EtcdCluster(
-                parts, core.threads().timer(), core.settings().tls().mode());
+                context, core.threads().timer(), core.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
         ports.http().add(new EtcdJson(VERSION, CLUSTER_VERSION));
     }
 
     /** Adds metrics under etcd's names, for existing dashboards and alerts. */
     @Override
-    public void measure(Figures figures) {
+    public void measure(Figures metrics) {
         Open known = open;
         if (known != null) {
-            figures.asWritten(EtcdMetrics.text(known.maintenance.status().join()));
+            metrics.asWritten(EtcdMetrics.text(known.maintenance.status().join()));
         }
     }
 
@@ -87,7 +99,7 @@ public final class EtcdModule implements ServerModule {
         Open callers = open;
         if (callers != null) {
             callers.watch.stop();
-            callers.line.stop();
+            callers.queue.stop();
             callers.elections.stop();
         }
     }
@@ -97,7 +109,7 @@ public final class EtcdModule implements ServerModule {
         Open callers = open;
         if (callers != null) {
             callers.watch.stop();
-            callers.line.endAll();
+            callers.queue.failAll();
             callers.elections.stop();
         }
     }

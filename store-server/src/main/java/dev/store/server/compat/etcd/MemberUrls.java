@@ -2,6 +2,7 @@ package dev.store.server.compat.etcd;
 
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.AddLearnerChange;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
 import dev.store.server.core.grpc.Encryption;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.TlsMode;
@@ -63,7 +64,7 @@ final class MemberUrls {
     }
 
     /** Whether the list consists of exactly the URL of this Raft endpoint. */
-    boolean nameOnly(List<String> urls, String endpoint) {
+    boolean isExactly(List<String> urls, String endpoint) {
         return urls.equals(List.of("http://" + endpoint))
                 || (allowsHttps() && urls.equals(List.of("https://" + endpoint)));
     }

@@ -3,6 +3,7 @@ package dev.store.server.compat.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.store.api.v1.SnapshotChunk;
+import dev.store.server.compat.etcd.protocol.EtcdHeaders;
 import dev.store.server.compat.etcd.v3.ResponseHeader;
 import dev.store.server.compat.etcd.v3.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -45,14 +45,14 @@ class ClientPortHttpTest extends OneEtcdNode {
     }
 
     @Test
-    void probesOfEtcdAreAnswered() throws Exception {
+    void etcdProbePathsAreServed() throws Exception {
         assertThat(get(url + "/health").body()).isEqualTo("{\"health\":\"true\"}");
         assertThat(get(url + "/version").body()).contains("\"etcdserver\":\"" + EtcdModule.VERSION + "\"");
         assertThat(get(url + "/metrics").body()).contains("\netcd_server_has_leader 1\n");
     }
 
     @Test
-    void membersThatAreListedSpeakJsonWhereTheListSays() throws Exception {
+    void listedClientUrlsServeTheJsonGateway() throws Exception {
         String list = client.send(post("/v3/cluster/member/list", "{}").build(), BodyHandlers.ofString())
                 .body();
 
@@ -62,7 +62,7 @@ class ClientPortHttpTest extends OneEtcdNode {
     }
 
     @Test
-    void aWatchGoesOnForAsLongAsItsCallerReads() throws Exception {
+    void aWatchStaysOpenWhileItsClientReads() throws Exception {
         String key = Base64.getEncoder().encodeToString(key("w").getBytes(StandardCharsets.UTF_8));
         HttpResponse<InputStream> watch = client.send(
                 post("/v3/watch", "{\"create_request\":{\"key\":\"" + key + "\"}}")
@@ -79,14 +79,14 @@ class ClientPortHttpTest extends OneEtcdNode {
 
     @Test
     void webPagesAreRefused() throws Exception {
-        HttpResponse<String> answer = client.send(
+        HttpResponse<String> response = client.send(
                 post("/v3/kv/put", "{\"key\":\"YQ==\"}")
                         .header("Origin", "http://example.org")
                         .build(),
                 BodyHandlers.ofString());
 
-        assertThat(answer.statusCode()).isEqualTo(403);
-        assertThat(answer.body()).contains("http://example.org").contains("http.listen");
+        assertThat(response.statusCode()).isEqualTo(403);
+        assertThat(response.body()).contains("http://example.org").contains("http.listen");
     }
 
     /** The HTTP/2 preface may arrive in pieces, and its first byte is also that of a POST. */

@@ -54,13 +54,13 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdClusterTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = TestCluster.start(folder, 3, Map.of());
+        cluster = TestCluster.start(directory, 3, Map.of());
     }
 
     @AfterAll
@@ -80,7 +80,7 @@ class EtcdClusterTest {
 
     @Test
     @Order(1)
-    void theFirstKeyIsMadeAtTheSecondRevisionAsInEtcd() throws Exception {
+    void theFirstKeyIsCreatedAtRevisionTwoAsInEtcd() throws Exception {
         Node follower = cluster.follower();
         assertThat(follower.revision()).isZero();
 
@@ -149,7 +149,7 @@ class EtcdClusterTest {
                         .hash(HashRequest.getDefaultInstance())
                         .getHash())
                 .isEqualTo(hashes.get(0));
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> at(cluster.leader())
                         .maintenance()
                         .hashKV(HashKVRequest.newBuilder()
@@ -162,12 +162,12 @@ class EtcdClusterTest {
     @Test
     @Order(5)
     void aSnapshotIsWholeSectorsFollowedByTheirHash() throws Exception {
-        Iterator<SnapshotResponse> parts =
+        Iterator<SnapshotResponse> context =
                 at(cluster.follower()).maintenance().snapshot(SnapshotRequest.getDefaultInstance());
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         long remaining = -1;
-        while (parts.hasNext()) {
-            SnapshotResponse part = parts.next();
+        while (context.hasNext()) {
+            SnapshotResponse part = context.next();
             part.getBlob().writeTo(file);
             remaining = part.getRemainingBytes();
         }
@@ -191,7 +191,7 @@ class EtcdClusterTest {
                         .defragment(DefragmentRequest.getDefaultInstance())
                         .hasHeader())
                 .isTrue();
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.maintenance()
                         .alarm(AlarmRequest.newBuilder()
                                 .setAction(AlarmAction.ACTIVATE)
@@ -217,7 +217,7 @@ class EtcdClusterTest {
                         .userList(AuthUserListRequest.getDefaultInstance())
                         .getUsersList())
                 .isEmpty();
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.auth()
                         .authenticate(AuthenticateRequest.newBuilder()
                                 .setName("root")
@@ -225,11 +225,11 @@ class EtcdClusterTest {
                                 .build()),
                 Code.FAILED_PRECONDITION,
                 "etcdserver: authentication is not enabled");
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance()),
                 Code.FAILED_PRECONDITION,
                 "etcdserver: root user does not exist");
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.auth()
                         .userGet(AuthUserGetRequest.newBuilder().setName("root").build()),
                 Code.FAILED_PRECONDITION,
@@ -247,7 +247,7 @@ class EtcdClusterTest {
                         MoveLeaderRequest.newBuilder().setTargetID(idOf(target)).build()));
 
         TestCluster.await("the target is the leader", () -> cluster.leader() == target);
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> at(target)
                         .maintenance()
                         .moveLeader(
@@ -279,7 +279,7 @@ class EtcdClusterTest {
         TestCluster.await("the new member is ready", joining::ready);
 
         assertThat(added.getMember().getIsLearner()).isTrue();
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.cluster()
                         .memberPromote(
                                 MemberPromoteRequest.newBuilder().setID(id).build()),
@@ -306,13 +306,13 @@ class EtcdClusterTest {
         EtcdStubs etcd = at(cluster.node(0));
         Member first = members(cluster.node(0)).get(0);
 
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.cluster()
                         .memberRemove(
                                 MemberRemoveRequest.newBuilder().setID(4711).build()),
                 Code.NOT_FOUND,
                 "etcdserver: member not found");
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.cluster()
                         .memberAdd(MemberAddRequest.newBuilder()
                                 .addPeerURLs("http://127.0.0.1:2380")
@@ -327,7 +327,7 @@ class EtcdClusterTest {
                                 .build())
                         .getMembersCount())
                 .isEqualTo(3);
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.cluster()
                         .memberUpdate(MemberUpdateRequest.newBuilder()
                                 .setID(first.getID())
@@ -341,14 +341,14 @@ class EtcdClusterTest {
 
     @Test
     @Order(11)
-    void watchersOfAMemberThatStopsAreToldToGoElsewhere() throws Exception {
+    void aStoppingMemberClosesItsWatchStreams() throws Exception {
         Node going = cluster.follower();
         EtcdWatchCall watch = new EtcdWatchCall(at(going));
         watch.create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
 
         going.stop();
 
-        assertThat(watch.ended())
+        assertThat(watch.closed())
                 .failsWithin(java.time.Duration.ofSeconds(20))
                 .withThrowableThat()
                 .withMessageContaining("UNAVAILABLE");
@@ -357,14 +357,14 @@ class EtcdClusterTest {
 
     @Test
     @Order(12)
-    void watchersOfAMemberThatHearsOfNoLeaderAreToldToGoElsewhere() throws Exception {
+    void aMemberWithoutALeaderClosesItsWatchStreams() throws Exception {
         Node alone = cluster.follower();
         EtcdWatchCall watch = new EtcdWatchCall(at(alone));
         watch.create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
 
         cluster.leader().stop();
 
-        assertThat(watch.ended())
+        assertThat(watch.closed())
                 .failsWithin(java.time.Duration.ofSeconds(30))
                 .withThrowableThat()
                 .withMessageContaining("UNAVAILABLE");

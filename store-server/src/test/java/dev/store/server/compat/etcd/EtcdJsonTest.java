@@ -43,12 +43,12 @@ class EtcdJsonTest {
     private String store;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void start() throws IOException {
         cluster = TestCluster.start(
-                folder, 1, Map.of("http.listen", "127.0.0.1:0", "client.max-calls-per-connection", CALLS + ""));
+                directory, 1, Map.of("http.listen", "127.0.0.1:0", "client.max-calls-per-connection", CALLS + ""));
         store = "http://127.0.0.1:" + cluster.node(0).server().httpPort();
     }
 
@@ -79,14 +79,14 @@ class EtcdJsonTest {
 
         HttpResponse<String> read = post(store, "/v3/kv/range", "{\"key\":" + key("foo") + "}");
 
-        JsonNode answer = JSON.readTree(read.body());
+        JsonNode response = JSON.readTree(read.body());
         assertThat(read.headers().firstValue("content-type"))
                 .hasValueSatisfying(type -> assertThat(type).startsWith("application/json"));
-        assertThat(answer.get("kvs").toString())
+        assertThat(response.get("kvs").toString())
                 .isEqualTo("[{\"key\":\"Zm9v\",\"create_revision\":\"2\",\"mod_revision\":\"2\",\"version\":\"1\","
                         + "\"value\":\"YmFy\"}]");
-        assertThat(answer.get("count").asText()).isEqualTo("1");
-        assertThat(answer.get("header").get("revision").asText()).isEqualTo("2");
+        assertThat(response.get("count").asText()).isEqualTo("1");
+        assertThat(response.get("header").get("revision").asText()).isEqualTo("2");
         assertThat(etcd().kv().range(EtcdStubs.rangeOf("foo").build()).getCount())
                 .isEqualTo(1);
     }
@@ -104,7 +104,7 @@ class EtcdJsonTest {
     }
 
     @Test
-    void aWatchIsALineForEachAnswerUntilItsCallerLeaves() throws Exception {
+    void aWatchWritesALinePerResponseUntilTheClientDisconnects() throws Exception {
         String create = "{\"create_request\":{\"key\":" + key("w") + ",\"prev_kv\":true}}";
         HttpResponse<InputStream> watch =
                 client.send(request(store, "/v3/watch", create), BodyHandlers.ofInputStream());
@@ -130,7 +130,7 @@ class EtcdJsonTest {
     }
 
     @Test
-    void openWatchesTakeNoCallsFromOthers() throws Exception {
+    void openWatchesDoNotUseUpTheCallLimitOfOtherClients() throws Exception {
         List<InputStream> watches = new ArrayList<>();
         for (int i = 0; i <= CALLS; i++) {
             String create = "{\"create_request\":{\"key\":" + key("w" + i) + "}}";
@@ -147,7 +147,7 @@ class EtcdJsonTest {
     }
 
     @Test
-    void whoWaitsForALockAndLeavesIsNoLongerInTheQueue() throws Exception {
+    void aWaiterThatDisconnectsLeavesTheLockQueue() throws Exception {
         assertThat(post(store, "/v3/lock/lock", "{\"name\":" + key("lock") + "}")
                         .statusCode())
                 .isEqualTo(200);
@@ -165,7 +165,7 @@ class EtcdJsonTest {
     }
 
     @Test
-    void whatIsNotUnderstoodIsToldWithWhatWasExpected() throws Exception {
+    void invalidRequestsGetAnErrorWithTheExpectedForm() throws Exception {
         HttpResponse<String> nowhere = post(store, "/v3/kv/nothing", "{}");
         assertThat(nowhere.statusCode()).isEqualTo(404);
         assertThat(nowhere.body()).contains("/v3/kv/nothing").contains("\"code\":5");

@@ -19,22 +19,22 @@ import io.grpc.ManagedChannel;
 import java.time.Duration;
 
 /** The generated stubs of etcd's services on one connection, with helpers that build requests. */
-record EtcdStubs(ManagedChannel channel) {
+public record EtcdStubs(ManagedChannel channel) {
     private static final Duration CALL = Duration.ofSeconds(20);
 
-    KVGrpc.KVBlockingStub kv() {
+    public KVGrpc.KVBlockingStub kv() {
         return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL);
     }
 
-    WatchGrpc.WatchStub watch() {
+    public WatchGrpc.WatchStub watch() {
         return WatchGrpc.newStub(channel);
     }
 
-    LeaseGrpc.LeaseBlockingStub leases() {
+    public LeaseGrpc.LeaseBlockingStub leases() {
         return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL);
     }
 
-    LeaseGrpc.LeaseStub leaseStreams() {
+    public LeaseGrpc.LeaseStub leaseStreams() {
         return LeaseGrpc.newStub(channel);
     }
 
@@ -42,71 +42,71 @@ record EtcdStubs(ManagedChannel channel) {
         return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(Duration.ofSeconds(60));
     }
 
-    MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
+    public MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
         return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL);
     }
 
-    AuthGrpc.AuthBlockingStub auth() {
+    public AuthGrpc.AuthBlockingStub auth() {
         return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(CALL);
     }
 
-    LockGrpc.LockBlockingStub locks() {
+    public LockGrpc.LockBlockingStub locks() {
         return LockGrpc.newBlockingStub(channel).withDeadlineAfter(CALL);
     }
 
-    LockGrpc.LockFutureStub waitingLocks() {
+    public LockGrpc.LockFutureStub waitingLocks() {
         return LockGrpc.newFutureStub(channel);
     }
 
-    ElectionGrpc.ElectionBlockingStub elections() {
+    public ElectionGrpc.ElectionBlockingStub elections() {
         return ElectionGrpc.newBlockingStub(channel).withDeadlineAfter(CALL);
     }
 
-    ElectionGrpc.ElectionFutureStub waitingElections() {
+    public ElectionGrpc.ElectionFutureStub waitingElections() {
         return ElectionGrpc.newFutureStub(channel);
     }
 
-    long put(String key, String value) {
+    public long put(String key, String value) {
         return kv().put(putOf(key, value).build()).getHeader().getRevision();
     }
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    static PutRequest.Builder putOf(String key, String value) {
+    public static PutRequest.Builder putOf(String key, String value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
     }
 
-    static RangeRequest.Builder rangeOf(String key) {
+    public static RangeRequest.Builder rangeOf(String key) {
         return RangeRequest.newBuilder().setKey(bytes(key));
     }
 
-    static RangeRequest.Builder rangeOf(String key, String end) {
+    public static RangeRequest.Builder rangeOf(String key, String end) {
         return rangeOf(key).setRangeEnd(bytes(end));
     }
 
-    static DeleteRangeRequest.Builder deleteOf(String key, String end) {
+    public static DeleteRangeRequest.Builder deleteOf(String key, String end) {
         return DeleteRangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end));
     }
 
-    static RequestOp op(PutRequest.Builder put) {
+    public static RequestOp op(PutRequest.Builder put) {
         return RequestOp.newBuilder().setRequestPut(put).build();
     }
 
-    static RequestOp op(RangeRequest.Builder range) {
+    public static RequestOp op(RangeRequest.Builder range) {
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
-    static RequestOp op(DeleteRangeRequest.Builder delete) {
+    public static RequestOp op(DeleteRangeRequest.Builder delete) {
         return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
     }
 
-    static RequestOp op(TxnRequest.Builder txn) {
+    public static RequestOp op(TxnRequest.Builder txn) {
         return RequestOp.newBuilder().setRequestTxn(txn).build();
     }
 
-    static Compare.Builder modifiedAt(String key, long revision) {
+    public static Compare.Builder modifiedAt(String key, long revision) {
         return Compare.newBuilder()
                 .setKey(bytes(key))
                 .setTarget(Compare.CompareTarget.MOD)
@@ -114,7 +114,7 @@ record EtcdStubs(ManagedChannel channel) {
                 .setModRevision(revision);
     }
 
-    static Compare.Builder valueIs(String key, String value) {
+    public static Compare.Builder valueIs(String key, String value) {
         return Compare.newBuilder()
                 .setKey(bytes(key))
                 .setTarget(Compare.CompareTarget.VALUE)

@@ -20,56 +20,56 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A test client for one etcd watch stream, which collects the responses. */
-final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseable {
+public final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseable {
     private final LinkedBlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Deque<Event> events = new ArrayDeque<>();
     private final StreamObserver<WatchRequest> requests;
 
-    EtcdWatchCall(EtcdStubs stubs) {
+    public EtcdWatchCall(EtcdStubs stubs) {
         this(stubs.watch());
     }
 
-    EtcdWatchCall(WatchGrpc.WatchStub stub) {
+    public EtcdWatchCall(WatchGrpc.WatchStub stub) {
         requests = stub.watch(this);
     }
 
     /** Creates a watch and returns the first response. */
-    WatchResponse create(WatchCreateRequest.Builder create) throws InterruptedException {
+    public WatchResponse create(WatchCreateRequest.Builder create) throws InterruptedException {
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
         return next();
     }
 
-    void cancel(long id) {
+    public void cancel(long id) {
         requests.onNext(WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
                 .build());
     }
 
-    void askProgress() {
+    public void requestProgress() {
         requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());
     }
 
-    void send(WatchRequest request) {
+    public void send(WatchRequest request) {
         requests.onNext(request);
     }
 
     /** Closes the client's sending side. */
-    void halfClose() {
+    public void halfClose() {
         requests.onCompleted();
     }
 
     /** The next response. */
-    WatchResponse next() throws InterruptedException {
+    public WatchResponse next() throws InterruptedException {
         WatchResponse response = responses.poll(20, TimeUnit.SECONDS);
         assertThat(response).as("a response within 20 s").isNotNull();
         return Objects.requireNonNull(response);
     }
 
     /** The next event, regardless of which response carries it. */
-    Event nextEvent() throws InterruptedException {
+    public Event nextEvent() throws InterruptedException {
         while (events.isEmpty()) {
             events.addAll(next().getEventsList());
         }
@@ -77,8 +77,8 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
     }
 
     /** Completes when the server closes the stream. */
-    CompletableFuture<Void> ended() {
-        return ended;
+    public CompletableFuture<Void> closed() {
+        return closed;
     }
 
     @Override
@@ -88,12 +88,12 @@ final class EtcdWatchCall implements StreamObserver<WatchResponse>, AutoCloseabl
 
     @Override
     public void onError(@Nullable Throwable failure) {
-        ended.completeExceptionally(Objects.requireNonNull(failure));
+        closed.completeExceptionally(Objects.requireNonNull(failure));
     }
 
     @Override
     public void onCompleted() {
-        ended.complete(null);
+        closed.complete(null);
     }
 
     @Override

@@ -58,20 +58,20 @@ class KubernetesContractTest extends OneEtcdNode {
     }
 
     @Test
-    void anObjectIsMadeOnceChangedByWhoHasSeenItLastAndDeletedLikewise() {
+    void objectsAreCreatedUpdatedAndDeletedWithOptimisticConcurrency() {
         String key = key("pods/a");
 
         TxnResponse made = create(key, "1", 0);
         TxnResponse again = create(key, "2", 0);
-        long madeAt = made.getResponses(0).getResponsePut().getHeader().getRevision();
-        TxnResponse changed = update(key, madeAt, "3");
+        long createRevision = made.getResponses(0).getResponsePut().getHeader().getRevision();
+        TxnResponse changed = update(key, createRevision, "3");
         long changedAt = changed.getHeader().getRevision();
-        TxnResponse late = update(key, madeAt, "4");
-        TxnResponse lateDeletion = delete(key, madeAt);
+        TxnResponse late = update(key, createRevision, "4");
+        TxnResponse lateDeletion = delete(key, createRevision);
         TxnResponse deleted = delete(key, changedAt);
 
         assertThat(made.getSucceeded()).isTrue();
-        assertThat(madeAt).isEqualTo(made.getHeader().getRevision());
+        assertThat(createRevision).isEqualTo(made.getHeader().getRevision());
         assertThat(again.getSucceeded()).isFalse();
         assertThat(changed.getSucceeded()).isTrue();
         KeyValue present = late.getResponses(0).getResponseRange().getKvs(0);
@@ -102,7 +102,7 @@ class KubernetesContractTest extends OneEtcdNode {
     }
 
     @Test
-    void aListGoesOnAtTheRevisionOfItsFirstPageWhateverHasChangedSince() {
+    void aPagedListStaysAtTheRevisionOfItsFirstPage() {
         for (int i = 0; i < 10; i++) {
             create(key("pods/" + i), "old", 0);
         }
@@ -135,7 +135,7 @@ class KubernetesContractTest extends OneEtcdNode {
     }
 
     @Test
-    void aWatchGoesOnFromTheRevisionOfTheListWithWhatWasBeforeAndProgress() throws Exception {
+    void aWatchResumesFromTheListWithPreviousValuesAndProgress() throws Exception {
         long made = create(key("pods/a"), "1", 0).getHeader().getRevision();
         long listed = etcd.kv().range(rangeOf(name, end()).build()).getHeader().getRevision();
         try (EtcdWatchCall watch = new EtcdWatchCall(etcd)) {
@@ -150,7 +150,7 @@ class KubernetesContractTest extends OneEtcdNode {
 
             Event change = watch.nextEvent();
             Event deletion = watch.nextEvent();
-            watch.askProgress();
+            watch.requestProgress();
             WatchResponse progress = watch.next();
 
             assertThat(change.getKv().getCreateRevision()).isEqualTo(made);
@@ -177,7 +177,7 @@ class KubernetesContractTest extends OneEtcdNode {
         assertThat(lost.getSucceeded()).isFalse();
         assertThat(version).isEqualTo(1);
         assertThat(second.getSucceeded()).isTrue();
-        Refusal.expect(
+        EtcdErrorAssertions.expect(
                 () -> etcd.kv()
                         .range(rangeOf(name, end())
                                 .setRevision(revision - 1)

@@ -29,11 +29,11 @@ class MemberUrlsTest {
     private static final List<String> HTTPS_MEMBER = List.of("https://n4@127.0.0.1:7431?client=127.0.0.1:7430");
 
     @Test
-    void eachClientIsToldTheSchemeThatItUses(@TempDir Path folder) throws Exception {
-        TestAuthority authority = new TestAuthority(folder, "ca");
+    void eachClientGetsUrlsWithItsOwnScheme(@TempDir Path directory) throws Exception {
+        TestAuthority authority = new TestAuthority(directory, "ca");
         authority.write("node", "CN=node", List.of("n1.member.store"));
         TrustManager trust = authority.ca().toTrustManager();
-        try (TestCluster cluster = TestCluster.start(folder, 1, authority.settings("node", "prefer"))) {
+        try (TestCluster cluster = TestCluster.start(directory, 1, authority.settings("node", "prefer"))) {
             TestCluster.Node node = cluster.node(0);
             String endpoint = node.clientEndpoint();
             ManagedChannel encrypted = Grpc.newChannelBuilder(

@@ -5,10 +5,10 @@ import dev.store.server.testing.TestCluster.Node;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The base class of tests that call one node through etcd's API. Each test has its own keys, below {@link #name}. */
-abstract class OneEtcdNode extends OneNode {
-    Node node;
-    EtcdStubs etcd;
-    String name;
+public abstract class OneEtcdNode extends OneNode {
+    public Node node;
+    public EtcdStubs etcd;
+    public String name;
 
     @BeforeEach
     void prepare() {
@@ -18,12 +18,12 @@ abstract class OneEtcdNode extends OneNode {
     }
 
     /** A key of this test. */
-    final String key(String last) {
+    public final String key(String last) {
         return name + "/" + last;
     }
 
     /** The range end that covers all keys of this test. */
-    final String end() {
+    public final String end() {
         return name + "0";
     }
 }

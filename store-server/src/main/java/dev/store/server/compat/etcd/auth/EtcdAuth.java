@@ -1,0 +1,282 @@
+package dev.store.server.compat.etcd.auth;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AccessMode;
+import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.v1.AccessUserRecord;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
+import dev.store.server.compat.etcd.protocol.EtcdHeaders;
+import dev.store.server.compat.etcd.protocol.EtcdMethodPermissions;
+import dev.store.server.compat.etcd.v3.AuthDisableRequest;
+import dev.store.server.compat.etcd.v3.AuthDisableResponse;
+import dev.store.server.compat.etcd.v3.AuthEnableRequest;
+import dev.store.server.compat.etcd.v3.AuthEnableResponse;
+import dev.store.server.compat.etcd.v3.AuthGrpc;
+import dev.store.server.compat.etcd.v3.AuthStatusRequest;
+import dev.store.server.compat.etcd.v3.AuthStatusResponse;
+import dev.store.server.compat.etcd.v3.AuthUserAddRequest;
+import dev.store.server.compat.etcd.v3.AuthUserAddResponse;
+import dev.store.server.compat.etcd.v3.AuthUserChangePasswordRequest;
+import dev.store.server.compat.etcd.v3.AuthUserChangePasswordResponse;
+import dev.store.server.compat.etcd.v3.AuthUserDeleteRequest;
+import dev.store.server.compat.etcd.v3.AuthUserDeleteResponse;
+import dev.store.server.compat.etcd.v3.AuthUserGetRequest;
+import dev.store.server.compat.etcd.v3.AuthUserGetResponse;
+import dev.store.server.compat.etcd.v3.AuthUserGrantRoleRequest;
+import dev.store.server.compat.etcd.v3.AuthUserGrantRoleResponse;
+import dev.store.server.compat.etcd.v3.AuthUserListRequest;
+import dev.store.server.compat.etcd.v3.AuthUserListResponse;
+import dev.store.server.compat.etcd.v3.AuthUserRevokeRoleRequest;
+import dev.store.server.compat.etcd.v3.AuthUserRevokeRoleResponse;
+import dev.store.server.compat.etcd.v3.AuthenticateRequest;
+import dev.store.server.compat.etcd.v3.AuthenticateResponse;
+import dev.store.server.compat.etcd.v3.ResponseHeader;
+import dev.store.server.core.access.AccountDraft;
+import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.AccountView;
+import dev.store.server.core.access.Accounts;
+import dev.store.server.core.access.ModeChange;
+import dev.store.server.core.access.Stored;
+import dev.store.server.core.access.UserChange;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** etcd's Auth service, which manages Store's own users and roles (RBAC). */
+public final class EtcdAuth implements BindableService {
+    private final Accounts accounts;
+    private final Gate authorizer;
+    private final EtcdHeaders headers;
+    private final EtcdRoles roles;
+    private volatile @Nullable LastChange lastChange;
+
+    private record LastChange(AccessTable table, long revision) {}
+
+    public EtcdAuth(Accounts accounts, Gate authorizer, EtcdHeaders headers) {
+        this.accounts = accounts;
+        this.authorizer = authorizer;
+        this.headers = headers;
+        this.roles = new EtcdRoles(accounts, authorizer, headers);
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        ServiceMethods methods = new ServiceMethods(AuthGrpc.getServiceDescriptor(), Caller.ETCD)
+                .answer(AuthGrpc.getAuthEnableMethod(), write(), this::enable)
+                .answer(AuthGrpc.getAuthDisableMethod(), write(), this::disable)
+                .answer(AuthGrpc.getAuthStatusMethod(), Rule.open(), this::status)
+                .answer(AuthGrpc.getAuthenticateMethod(), Rule.login(), this::authenticate)
+                .answer(AuthGrpc.getUserAddMethod(), write(), this::add)
+                .answer(AuthGrpc.getUserGetMethod(), EtcdMethodPermissions.ofSelf(AuthUserGetRequest::getName), this::get)
+                .answer(AuthGrpc.getUserListMethod(), read(), this::list)
+                .answer(AuthGrpc.getUserDeleteMethod(), write(), this::delete)
+                .answer(AuthGrpc.getUserChangePasswordMethod(), write(), this::changePassword)
+                .answer(AuthGrpc.getUserGrantRoleMethod(), write(), this::grantRole)
+                .answer(AuthGrpc.getUserRevokeRoleMethod(), write(), this::revokeRole);
+        return roles.addTo(methods).bound();
+    }
+
+    static <Q> Rule<Q> read() {
+        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    }
+
+    static <Q> Rule<Q> write() {
+        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+    }
+
+    private boolean isEnabled() {
+        return authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE;
+    }
+
+    private <T> CompletableFuture<T> change(
+            Caller caller, Consumer<AccountDraft> plan, Function<ResponseHeader, T> response) {
+        return accounts.change(caller, plan).thenApply(changed -> response.apply(headers.at(changed.revision())));
+    }
+
+    private CompletableFuture<AuthEnableResponse> enable(Caller caller, AuthEnableRequest request) {
+        Consumer<AccountDraft> plan = draft -> {
+            Stored<AccessUserRecord> root = draft.user(RoleNames.ROOT);
+            if (root == null) {
+                throw EtcdErrors.rootUserMissing();
+            }
+            if (!root.content().getRolesList().contains(BuiltInRoles.ADMINISTRATOR)) {
+                throw EtcdErrors.rootRoleMissing();
+            }
+            new ModeChange(AccessMode.ACCESS_MODE_ENFORCE).accept(draft);
+        };
+        return change(caller, plan, header -> AuthEnableResponse.newBuilder()
+                .setHeader(header)
+                .build());
+    }
+
+    private CompletableFuture<AuthDisableResponse> disable(Caller caller, AuthDisableRequest request) {
+        if (authorizer.table().mode() == AccessMode.ACCESS_MODE_OFF) {
+            // Writes nothing, so this also works while older members could not apply the change.
+            return CompletableFuture.completedFuture(
+                    AuthDisableResponse.newBuilder().setHeader(headers.now()).build());
+        }
+        return change(caller, new ModeChange(AccessMode.ACCESS_MODE_OFF), header -> AuthDisableResponse.newBuilder()
+                .setHeader(header)
+                .build());
+    }
+
+    /** Needs no permission, as in etcd: clients ask for it to find out whether they must log in. */
+    private CompletableFuture<AuthStatusResponse> status(Caller caller, AuthStatusRequest request) {
+        AccessTable table = authorizer.table();
+        return accounts.read(view -> AuthStatusResponse.newBuilder()
+                .setHeader(headers.at(view.revision()))
+                .setEnabled(isEnabled())
+                .setAuthRevision(authRevision(table, view))
+                .build());
+    }
+
+    /**
+     * The revision of the last change to users and roles. It is cached until they change, because anonymous callers can
+     * ask for it.
+     *
+     * @param before the table from before the view was opened
+     */
+    private long authRevision(AccessTable before, AccountView view) {
+        LastChange known = lastChange;
+        if (known == null || known.table != authorizer.table()) {
+            known = new LastChange(before, Math.max(1, view.changedAt()));
+            lastChange = known;
+        }
+        return known.revision;
+    }
+
+    /** When authentication is disabled, etcd's clients recognize the error and continue without a token. */
+    private CompletableFuture<AuthenticateResponse> authenticate(Caller caller, AuthenticateRequest request) {
+        if (authorizer.table().mode() == AccessMode.ACCESS_MODE_OFF) {
+            throw EtcdErrors.authNotEnabled();
+        }
+        return accounts.sharedLogins()
+                .token(caller, request.getName(), request.getPassword())
+                .handle((token, failure) -> {
+                    if (failure == null) {
+                        return AuthenticateResponse.newBuilder()
+                                .setHeader(headers.now())
+                                .setToken(token)
+                                .build();
+                    }
+                    if (GrpcErrors.unwrap(failure) instanceof StoreException error
+                            && error.code() == ErrorCode.UNAUTHENTICATED) {
+                        throw EtcdErrors.authFailed();
+                    }
+                    throw EtcdErrors.of(failure);
+                });
+    }
+
+    private CompletableFuture<AuthUserAddResponse> add(Caller caller, AuthUserAddRequest request) {
+        if (request.getName().isEmpty()) {
+            throw EtcdErrors.userNameEmpty();
+        }
+        AccountRules.name("user", request.getName());
+        CompletableFuture<String> hash = hash(request.getOptions().getNoPassword() ? "" : request.getPassword());
+        return hash.thenCompose(password -> change(
+                caller,
+                new UserChange(request.getName(), true, password, List.of(), List.of()),
+                header -> AuthUserAddResponse.newBuilder().setHeader(header).build()));
+    }
+
+    private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
+            Caller caller, AuthUserChangePasswordRequest request) {
+        if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
+            throw EtcdErrors.invalid("hashedPassword: bcrypt hashes are not supported (expected: the field password)");
+        }
+        return hash(request.getPassword())
+                .thenCompose(password -> change(
+                        caller,
+                        changeOf(request.getName(), password, null),
+                        header -> AuthUserChangePasswordResponse.newBuilder()
+                                .setHeader(header)
+                                .build()));
+    }
+
+    /** etcd has no minimum length, and only administrators set passwords here. An empty password means that there is none. */
+    private CompletableFuture<String> hash(String password) {
+        return password.isEmpty()
+                ? CompletableFuture.completedFuture("")
+                : accounts.passwords().hash(AccountRules.password(password, 1));
+    }
+
+    private CompletableFuture<AuthUserGrantRoleResponse> grantRole(Caller caller, AuthUserGrantRoleRequest request) {
+        return change(
+                caller,
+                changeOf(request.getUser(), null, RoleNames.toStore(request.getRole())),
+                header ->
+                        AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
+    }
+
+    /** A change to an existing user. An invalid name is reported as "not found". */
+    private static Consumer<AccountDraft> changeOf(String user, @Nullable String hash, @Nullable String role) {
+        return draft -> {
+            if (draft.user(user) == null) {
+                throw AccountRules.noUser(user);
+            }
+            new UserChange(user, false, hash, role == null ? List.of() : List.of(role), List.of()).accept(draft);
+        };
+    }
+
+    private CompletableFuture<AuthUserRevokeRoleResponse> revokeRole(Caller caller, AuthUserRevokeRoleRequest request) {
+        String role = RoleNames.toStore(request.getRole());
+        if (isEnabled() && request.getName().equals(RoleNames.ROOT) && role.equals(BuiltInRoles.ADMINISTRATOR)) {
+            throw EtcdErrors.invalidManagement();
+        }
+        Consumer<AccountDraft> plan = draft -> {
+            Stored<AccessUserRecord> user = found(draft, request.getName());
+            if (!user.content().getRolesList().contains(role)) {
+                throw EtcdErrors.roleNotGranted();
+            }
+            new UserChange(user.name(), false, null, List.of(), List.of(role)).accept(draft);
+        };
+        return change(caller, plan, header -> AuthUserRevokeRoleResponse.newBuilder()
+                .setHeader(header)
+                .build());
+    }
+
+    private CompletableFuture<AuthUserDeleteResponse> delete(Caller caller, AuthUserDeleteRequest request) {
+        if (isEnabled() && request.getName().equals(RoleNames.ROOT)) {
+            throw EtcdErrors.invalidManagement();
+        }
+        return change(caller, UserChange.deletion(request.getName()), header -> AuthUserDeleteResponse.newBuilder()
+                .setHeader(header)
+                .build());
+    }
+
+    private CompletableFuture<AuthUserGetResponse> get(Caller caller, AuthUserGetRequest request) {
+        return accounts.read(view -> AuthUserGetResponse.newBuilder()
+                .addAllRoles(RoleNames.toEtcd(
+                        found(view, request.getName()).content().getRolesList()))
+                .setHeader(headers.at(view.revision()))
+                .build());
+    }
+
+    private CompletableFuture<AuthUserListResponse> list(Caller caller, AuthUserListRequest request) {
+        return accounts.read(view -> AuthUserListResponse.newBuilder()
+                .addAllUsers(view.users().stream().map(Stored::name).toList())
+                .setHeader(headers.at(view.revision()))
+                .build());
+    }
+
+    private static Stored<AccessUserRecord> found(AccountView view, String name) {
+        Stored<AccessUserRecord> user = view.user(name);
+        if (user == null) {
+            throw AccountRules.noUser(name);
+        }
+        return user;
+    }
+}

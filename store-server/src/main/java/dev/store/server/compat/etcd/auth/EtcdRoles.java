@@ -1,0 +1,203 @@
+package dev.store.server.compat.etcd.auth;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.Grant;
+import dev.store.raft.Caller;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.v1.AccessRoleRecord;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
+import dev.store.server.compat.etcd.protocol.EtcdHeaders;
+import dev.store.server.compat.etcd.protocol.EtcdMethodPermissions;
+import dev.store.server.compat.etcd.protocol.KeySelection;
+import dev.store.server.compat.etcd.v3.AuthGrpc;
+import dev.store.server.compat.etcd.v3.AuthRoleAddRequest;
+import dev.store.server.compat.etcd.v3.AuthRoleAddResponse;
+import dev.store.server.compat.etcd.v3.AuthRoleDeleteRequest;
+import dev.store.server.compat.etcd.v3.AuthRoleDeleteResponse;
+import dev.store.server.compat.etcd.v3.AuthRoleGetRequest;
+import dev.store.server.compat.etcd.v3.AuthRoleGetResponse;
+import dev.store.server.compat.etcd.v3.AuthRoleGrantPermissionRequest;
+import dev.store.server.compat.etcd.v3.AuthRoleGrantPermissionResponse;
+import dev.store.server.compat.etcd.v3.AuthRoleListRequest;
+import dev.store.server.compat.etcd.v3.AuthRoleListResponse;
+import dev.store.server.compat.etcd.v3.AuthRoleRevokePermissionRequest;
+import dev.store.server.compat.etcd.v3.AuthRoleRevokePermissionResponse;
+import dev.store.server.compat.etcd.v3.Permission;
+import dev.store.server.core.access.AccountDraft;
+import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.AccountView;
+import dev.store.server.core.access.Accounts;
+import dev.store.server.core.access.Changed;
+import dev.store.server.core.access.RoleChange;
+import dev.store.server.core.access.RoleDeletion;
+import dev.store.server.core.access.Stored;
+import dev.store.server.core.access.UserChange;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.grpc.ServiceMethods;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The role methods of etcd's auth service.
+ *
+ * <p>A user with etcd's role {@code root} has Store's role {@code administrator}. As in etcd, {@code root} can be granted without being
+ * added, but is listed only after it was added. A stored role of that name records this. The other built-in roles are listed once a
+ * user has them.
+ */
+final class EtcdRoles {
+    private static final Permission ALL_KEYS = Permission.newBuilder()
+            .setPermType(Permission.Type.READWRITE)
+            .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
+            .build();
+
+    private final Accounts accounts;
+    private final Gate authorizer;
+    private final EtcdHeaders headers;
+
+    EtcdRoles(Accounts accounts, Gate authorizer, EtcdHeaders headers) {
+        this.accounts = accounts;
+        this.authorizer = authorizer;
+        this.headers = headers;
+    }
+
+    ServiceMethods addTo(ServiceMethods methods) {
+        return methods.answer(AuthGrpc.getRoleAddMethod(), EtcdAuth.write(), this::add)
+                .answer(
+                        AuthGrpc.getRoleGetMethod(),
+                        EtcdMethodPermissions.ofOwnRole(authorizer, request -> RoleNames.toStore(request.getRole())),
+                        this::get)
+                .answer(AuthGrpc.getRoleListMethod(), EtcdAuth.read(), this::list)
+                .answer(AuthGrpc.getRoleDeleteMethod(), EtcdAuth.write(), this::delete)
+                .answer(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth.write(), this::grant)
+                .answer(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth.write(), this::revoke);
+    }
+
+    private CompletableFuture<AuthRoleAddResponse> add(Caller caller, AuthRoleAddRequest request) {
+        if (request.getName().isEmpty()) {
+            throw EtcdErrors.roleNameEmpty();
+        }
+        RoleChange plan = new RoleChange(request.getName(), true, grants -> grants);
+        return accounts.change(caller, plan).thenApply(changed -> AuthRoleAddResponse.newBuilder()
+                .setHeader(headers.at(changed.revision()))
+                .build());
+    }
+
+    private CompletableFuture<AuthRoleGetResponse> get(Caller caller, AuthRoleGetRequest request) {
+        return accounts.read(view -> {
+            List<Grant> grants = grants(view, request.getRole());
+            if (grants == null) {
+                throw AccountRules.noRole(request.getRole());
+            }
+            return AuthRoleGetResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .addAllPerm(request.getRole().equals(RoleNames.ROOT) ? List.of(ALL_KEYS) : EtcdPermissions.of(grants))
+                    .build();
+        });
+    }
+
+    private static @Nullable List<Grant> grants(AccountView view, String name) {
+        if (BuiltInRoles.all().containsKey(name)) {
+            return builtInOnes(view).contains(name) ? BuiltInRoles.all().get(name) : null;
+        }
+        Stored<AccessRoleRecord> role = view.role(name);
+        return role == null ? null : role.content().getGrantsList();
+    }
+
+    /** The built-in roles that at least one user has, except for the administrator role. */
+    private static Set<String> builtInOnes(AccountView view) {
+        TreeSet<String> roles = new TreeSet<>();
+        view.users().forEach(user -> roles.addAll(user.content().getRolesList()));
+        roles.retainAll(BuiltInRoles.all().keySet());
+        roles.remove(BuiltInRoles.ADMINISTRATOR);
+        return roles;
+    }
+
+    private CompletableFuture<AuthRoleListResponse> list(Caller caller, AuthRoleListRequest request) {
+        return accounts.read(view -> {
+            Set<String> roles = builtInOnes(view);
+            view.roles().forEach(role -> roles.add(role.name()));
+            return AuthRoleListResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .addAllRoles(roles)
+                    .build();
+        });
+    }
+
+    private CompletableFuture<AuthRoleDeleteResponse> delete(Caller caller, AuthRoleDeleteRequest request) {
+        String name = request.getRole();
+        boolean root = name.equals(RoleNames.ROOT);
+        boolean builtIn = BuiltInRoles.all().containsKey(name);
+        if ((root || builtIn) && authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
+            throw EtcdErrors.invalidManagement();
+        }
+        if (builtIn) {
+            throw EtcdErrors.roleNotFound();
+        }
+        RoleDeletion deletion = new RoleDeletion(accounts, caller, name);
+        CompletableFuture<Changed> deleted = root
+                ? accounts.change(caller, EtcdRoles::revokeRoot).thenCompose(revoked -> deletion.run())
+                : deletion.run();
+        return deleted.thenApply(changed -> AuthRoleDeleteResponse.newBuilder()
+                .setHeader(headers.at(changed.revision()))
+                .build());
+    }
+
+    private static void revokeRoot(AccountDraft draft) {
+        if (draft.role(RoleNames.ROOT) == null) {
+            throw AccountRules.noRole(RoleNames.ROOT);
+        }
+        List<String> administrator = List.of(BuiltInRoles.ADMINISTRATOR);
+        draft.users().stream()
+                .filter(user -> user.content().getRolesList().containsAll(administrator))
+                .forEach(user -> new UserChange(user.name(), false, null, List.of(), administrator).accept(draft));
+    }
+
+    private CompletableFuture<AuthRoleGrantPermissionResponse> grant(
+            Caller caller, AuthRoleGrantPermissionRequest request) {
+        if (!request.hasPerm()) {
+            throw EtcdErrors.permissionNotGiven();
+        }
+        Permission permission = request.getPerm();
+        if (permission.getPermType() == Permission.Type.UNRECOGNIZED
+                || permission.getKey().isEmpty()
+                || KeySelection.isEmpty(permission.getKey(), permission.getRangeEnd())) {
+            throw EtcdErrors.invalidManagement();
+        }
+        return accounts.change(caller, changeOf(request.getName(), grants -> EtcdPermissions.with(grants, permission)))
+                .thenApply(changed -> AuthRoleGrantPermissionResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+
+    private CompletableFuture<AuthRoleRevokePermissionResponse> revoke(
+            Caller caller, AuthRoleRevokePermissionRequest request) {
+        return accounts.change(caller, changeOf(request.getRole(), grants -> {
+                    List<Grant> after = EtcdPermissions.without(grants, request.getKey(), request.getRangeEnd());
+                    if (after.size() == grants.size()) {
+                        throw EtcdErrors.permissionNotGranted();
+                    }
+                    return after;
+                }))
+                .thenApply(changed -> AuthRoleRevokePermissionResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
+    }
+
+    /** A change to an existing role. An invalid name is reported as "not found". */
+    private static Consumer<AccountDraft> changeOf(String name, java.util.function.UnaryOperator<List<Grant>> grants) {
+        if (BuiltInRoles.all().containsKey(name)) {
+            throw EtcdErrors.invalidManagement();
+        }
+        return draft -> {
+            if (draft.role(name) == null) {
+                throw AccountRules.noRole(name);
+            }
+            new RoleChange(name, false, grants).accept(draft);
+        };
+    }
+}

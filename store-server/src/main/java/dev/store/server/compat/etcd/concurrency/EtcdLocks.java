@@ -1,0 +1,66 @@
+package dev.store.server.compat.etcd.concurrency;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.Delete;
+import dev.store.raft.Caller;
+import dev.store.server.compat.etcd.protocol.EtcdContext;
+import dev.store.server.compat.etcd.protocol.EtcdMethodPermissions;
+import dev.store.server.compat.etcd.protocol.EtcdTxnTranslator;
+import dev.store.server.compat.etcd.protocol.KeySelection;
+import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
+import dev.store.server.compat.etcd.v3.LockGrpc;
+import dev.store.server.compat.etcd.v3.LockRequest;
+import dev.store.server.compat.etcd.v3.LockResponse;
+import dev.store.server.compat.etcd.v3.UnlockRequest;
+import dev.store.server.compat.etcd.v3.UnlockResponse;
+import dev.store.server.core.grpc.CallTime;
+import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.ServiceMethods;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.concurrent.CompletableFuture;
+
+/** etcd's Lock service. */
+public final class EtcdLocks implements BindableService {
+    private final EtcdWaitQueue queue;
+    private final EtcdContext context;
+
+    public EtcdLocks(EtcdWaitQueue queue) {
+        this.queue = queue;
+        this.context = queue.context();
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(LockGrpc.getServiceDescriptor(), Caller.ETCD)
+                .serve(LockGrpc.getLockMethod(), EtcdMethodPermissions.joinQueue(request -> request.getName()), this::lock)
+                .answer(LockGrpc.getUnlockMethod(), EtcdMethodPermissions.write(request -> request.getKey()), this::unlock)
+                .bound();
+    }
+
+    private void lock(Caller caller, LockRequest request, ServerCallStreamObserver<LockResponse> call) {
+        new EtcdWaitingCall<>(
+                        caller,
+                        queue,
+                        call,
+                        (position, revision) -> LockResponse.newBuilder()
+                                .setHeader(context.headers().at(revision))
+                                .setKey(position.key())
+                                .build(),
+                        "mutex: session is expired")
+                .start(entered -> entered.join(
+                        caller, KeySelection.queuePrefix(request.getName()), request.getLease(), ByteString.EMPTY));
+    }
+
+    private CompletableFuture<UnlockResponse> unlock(Caller caller, UnlockRequest request) {
+        Delete delete = EtcdTxnTranslator.delete(
+                DeleteRangeRequest.newBuilder().setKey(request.getKey()).build());
+        return context.replica()
+                .propose(caller.command().setDelete(delete).build(), CallTime.left())
+                .thenApply(Replies::successful)
+                .thenApply(result -> UnlockResponse.newBuilder()
+                        .setHeader(context.headers().at(result.getRevision()))
+                        .build());
+    }
+}

@@ -1,0 +1,77 @@
+package dev.store.server.compat.etcd.kv;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.Caller;
+import dev.store.server.core.grpc.AnswerMemory;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The memory that the ranges of one request may use. Every request may use {@link Limits#ETCD_RANGE_BYTES}. A unary gRPC response
+ * has to be in memory as a whole, so only one request of the process at a time may use more. Not thread-safe.
+ */
+final class RangeBudget implements AutoCloseable {
+    /** What an entry costs in addition to its key and value while it is held as an object. */
+    static final int OBJECT_BYTES = 128;
+
+    private static final Semaphore OVERSIZED = new Semaphore(1);
+
+    private final long pageBytes;
+    private final long maxBytes;
+    private final Semaphore oversized;
+    private long bytes;
+    private boolean holdsPermit;
+
+    RangeBudget(long pageBytes, long maxBytes, Semaphore oversized) {
+        this.pageBytes = pageBytes;
+        this.maxBytes = maxBytes;
+        this.oversized = oversized;
+    }
+
+    /**
+     * The budget for a caller's request. Twice the memory budget for unread responses is at most a quarter of the heap
+     * and half of the socket buffers. A request from the JSON gateway has a route; its response is copied several
+     * times, so it gets no more than a page.
+     */
+    static RangeBudget of(Caller caller) {
+        long available = caller.route().isEmpty() ? 2 * AnswerMemory.ofProcess().maxBytes() : 0;
+        long maxBytes = Math.max(Limits.ETCD_RANGE_BYTES, Math.min(available, Limits.ETCD_WHOLE_RANGE_BYTES));
+        return new RangeBudget(Limits.ETCD_RANGE_BYTES, maxBytes, OVERSIZED);
+    }
+
+    /** Whether this many more bytes fit into one page of a range that the client pages through. */
+    boolean fitsPage(long more) {
+        return bytes + more <= pageBytes;
+    }
+
+    /** Accounts for bytes that are now held, or fails if there is no room for them. */
+    void add(long more) {
+        bytes += more;
+        if (bytes > maxBytes) {
+            throw new StoreException(
+                    ErrorCode.RESULT_TOO_LARGE,
+                    "range: the response would exceed " + maxBytes
+                            + " bytes; set a limit and page through the keys in order, or use RangeStream");
+        }
+        if (bytes > pageBytes && !holdsPermit) {
+            holdsPermit = AnswerMemory.ofProcess().hasRoom() && oversized.tryAcquire();
+            if (!holdsPermit) {
+                throw new StoreException(
+                        ErrorCode.OVERLOADED, "range: another very large response is in flight; try again");
+            }
+        }
+    }
+
+    void remove(long fewer) {
+        bytes -= fewer;
+    }
+
+    @Override
+    public void close() {
+        if (holdsPermit) {
+            holdsPermit = false;
+            oversized.release();
+        }
+    }
+}
