@@ -77,7 +77,7 @@ final class EtcdGateway implements HttpService {
             RequestTimeouts.cancelWhenInputCloses(context);
         }
         return HttpResponse.of(
-                RequestTimeouts.readBodyThenWait(context, request).thenApply(whole -> call(context, method, whole)));
+                RequestTimeouts.readBodyThenWait(context, request).thenApply(unaryResponse -> call(context, method, unaryResponse)));
     }
 
     private HttpResponse call(
@@ -90,14 +90,14 @@ final class EtcdGateway implements HttpService {
             return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
         }
         if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
-            return whole(LargeBodies.inTurn(context, () -> Calls.call(newCall(context, method), requests.get(0))
-                    .thenCompose(answer -> written(context, answer))));
+            return unaryResponse(LargeBodies.inTurn(context, () -> Calls.call(newCall(context, method), requests.get(0))
+                    .thenCompose(response -> written(context, response))));
         }
         ClientCall<Message, Message> call = newCall(context, method);
         HttpResponse response =
                 switch (method.getType()) {
                     case UNARY ->
-                        whole(Calls.call(call, requests.get(0)).thenCompose(answer -> written(context, answer)));
+                        unaryResponse(Calls.call(call, requests.get(0)).thenCompose(reply -> written(context, reply)));
                     default -> stream(method, call, requests);
                 };
         // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.
@@ -139,8 +139,8 @@ final class EtcdGateway implements HttpService {
         return store.by(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
     }
 
-    private static HttpResponse whole(CompletableFuture<HttpResponse> answer) {
-        return HttpResponse.of(answer.exceptionally(failure -> {
+    private static HttpResponse unaryResponse(CompletableFuture<HttpResponse> response) {
+        return HttpResponse.of(response.exceptionally(failure -> {
             Status status = GrpcErrors.toGrpc(failure).getStatus();
             return HttpErrors.answer(httpStatus(status.getCode()), status.getCode(), text(status));
         }));

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** The paths of etcd's JSON gateway, as the annotations of etcd's rpc.proto name them, below {@code /v3}. */
 final class EtcdPaths {
     /** Before 3.4 the gateway had this prefix, which etcd still accepts. */
-    private static final String OLDER = "/v3beta";
+    private static final String BETA_PREFIX = "/v3beta";
 
-    private static final String PRESENT = "/v3";
+    private static final String PREFIX = "/v3";
     static final Map<String, MethodDescriptor<Message, Message>> METHODS = new HashMap<>();
 
     static {
@@ -81,10 +81,10 @@ final class EtcdPaths {
     /** The gRPC method for a path; null if there is none. */
     static @Nullable MethodDescriptor<Message, Message> method(String path) {
         String below;
-        if (path.startsWith(OLDER + "/")) {
-            below = path.substring(OLDER.length());
-        } else if (path.startsWith(PRESENT + "/")) {
-            below = path.substring(PRESENT.length());
+        if (path.startsWith(BETA_PREFIX + "/")) {
+            below = path.substring(BETA_PREFIX.length());
+        } else if (path.startsWith(PREFIX + "/")) {
+            below = path.substring(PREFIX.length());
         } else {
             return null;
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonLines implements ClientResponseObserver<Message, Message> {
     private final HttpResponseWriter out;
     private @Nullable ClientCallStreamObserver<Message> call;
-    private boolean begun;
+    private boolean headersWritten;
 
     JsonLines(HttpResponseWriter out) {
         this.out = out;
@@ -35,16 +35,16 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
 
     @Override
     public void onNext(Message message) {
-        begin(HttpStatus.OK);
+        writeHeaders(HttpStatus.OK);
         if (out.tryWrite(HttpData.ofUtf8("{\"result\":" + JsonMessages.print(message) + "}\n"))) {
-            var unused = out.whenConsumed().thenRun(this::more);
+            var unused = out.whenConsumed().thenRun(this::requestNext);
         }
     }
 
     @Override
     public void onError(Throwable failure) {
         Status status = Status.fromThrowable(failure);
-        begin(EtcdGateway.httpStatus(status.getCode()));
+        writeHeaders(EtcdGateway.httpStatus(status.getCode()));
         if (out.tryWrite(HttpData.ofUtf8(ofFailure(status.getCode(), EtcdGateway.text(status)) + "\n"))) {
             out.close();
         }
@@ -52,20 +52,20 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
 
     @Override
     public void onCompleted() {
-        begin(HttpStatus.OK);
+        writeHeaders(HttpStatus.OK);
         out.close();
     }
 
-    private void more() {
+    private void requestNext() {
         ClientCallStreamObserver<Message> running = call;
         if (running != null) {
             running.request(1);
         }
     }
 
-    private void begin(HttpStatus status) {
-        if (!begun) {
-            begun = true;
+    private void writeHeaders(HttpStatus status) {
+        if (!headersWritten) {
+            headersWritten = true;
             // If the client has already disconnected, the gateway cancels the call when the response fails.
             var unused = out.tryWrite(ResponseHeaders.of(status, HttpHeaderNames.CONTENT_TYPE, MediaType.JSON));
         }

@@ -42,7 +42,7 @@ final class JsonMessages {
 
     /** Like {@link #print}, but in chunks. In one piece, a large response would be in memory three times. */
     static List<HttpData> encode(Message message) {
-        Parts parts = new Parts();
+        ChunkedOutput parts = new ChunkedOutput();
         try (Writer writer = new OutputStreamWriter(parts, StandardCharsets.UTF_8)) {
             PRINTER.appendTo(message, writer);
         } catch (IOException e) {
@@ -52,7 +52,7 @@ final class JsonMessages {
     }
 
     /** Collects the output in chunks of limited length. */
-    private static final class Parts extends OutputStream {
+    private static final class ChunkedOutput extends OutputStream {
         private static final int BYTES = 64 << 10;
 
         private final List<HttpData> done = new ArrayList<>();

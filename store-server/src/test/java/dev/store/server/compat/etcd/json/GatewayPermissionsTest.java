@@ -23,14 +23,14 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each path of the JSON gateway requires the same permissions as the gRPC method behind it. */
-class GatewayRightsTest extends OneNode {
+class GatewayPermissionsTest extends OneNode {
     private final WhoMayCall table = new WhoMayCall();
     private final RawHttp http = new RawHttp(node());
 
     @Test
-    void eachPathOfTheGatewayIsForThoseWhoMayCallTheMethodBehindIt() throws IOException {
-        TestRights rights = TestRights.enforce(node());
-        CallerKinds callers = new CallerKinds(rights);
+    void eachPathRequiresThePermissionsOfItsMethod() throws IOException {
+        TestRights permissions = TestRights.enforce(node());
+        CallerKinds callers = new CallerKinds(permissions);
         List<String> wrong = new ArrayList<>();
 
         for (var path : EtcdPaths.METHODS.entrySet()) {
@@ -40,7 +40,7 @@ class GatewayRightsTest extends OneNode {
                 String name = caller + path.getKey().replace('/', '-');
                 if (path.getKey().equals("/election/observe")) {
                     // An election without a leader sends no response.
-                    var unused = KVGrpc.newBlockingStub(rights.as("root"))
+                    var unused = KVGrpc.newBlockingStub(permissions.as("root"))
                             .put(PutRequest.newBuilder()
                                     .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name + "/1")))
                                     .build());
