@@ -35,8 +35,8 @@ final class Applications {
     static final String NAMESPACE = "default";
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final Comparator<Shown> BY_AGE =
-            Comparator.comparingLong(shown -> shown.state().getModRevision());
+    private static final Comparator<EurekaInstance> BY_AGE =
+            Comparator.comparingLong(instance -> instance.state().getModRevision());
 
     private final KnownServices services;
 
@@ -47,7 +47,7 @@ final class Applications {
     /** The names of all applications. */
     Set<String> names() {
         return services.names(NAMESPACE).stream()
-                .map(Shown::application)
+                .map(EurekaInstance::application)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -60,35 +60,35 @@ final class Applications {
     }
 
     /** The instances of an application's services, by id. */
-    static Map<String, Shown> instances(List<KnownService> services) {
-        Map<String, Shown> instances = new LinkedHashMap<>();
+    static Map<String, EurekaInstance> instances(List<KnownService> services) {
+        Map<String, EurekaInstance> instances = new LinkedHashMap<>();
         for (KnownService service : services) {
             for (InstanceState state : service.instances()) {
-                Shown shown = new Shown(state, service.isProtected());
-                instances.merge(shown.id(), shown, (one, other) -> BY_AGE.compare(one, other) > 0 ? one : other);
+                EurekaInstance instance = new EurekaInstance(state, service.isProtected());
+                instances.merge(instance.id(), instance, (one, other) -> BY_AGE.compare(one, other) > 0 ? one : other);
             }
         }
         return instances;
     }
 
     /** All registrations of an id, the newest first. */
-    static List<Shown> withId(List<KnownService> services, String id) {
-        List<Shown> found = new ArrayList<>(1);
+    static List<EurekaInstance> withId(List<KnownService> services, String id) {
+        List<EurekaInstance> found = new ArrayList<>(1);
         for (KnownService service : services) {
             for (InstanceState state : service.instances()) {
                 if (id.endsWith(state.getInstance().getId())) {
-                    found.add(new Shown(state, service.isProtected()));
+                    found.add(new EurekaInstance(state, service.isProtected()));
                 }
             }
         }
-        found.removeIf(shown -> !shown.id().equals(id));
+        found.removeIf(instance -> !instance.id().equals(id));
         found.sort(BY_AGE.reversed());
         return found;
     }
 
     /** The instance with an id; null if there is none. */
-    static @Nullable Shown find(List<KnownService> services, String id) {
-        List<Shown> found = withId(services, id);
+    static @Nullable EurekaInstance find(List<KnownService> services, String id) {
+        List<EurekaInstance> found = withId(services, id);
         return found.isEmpty() ? null : found.get(0);
     }
 
@@ -102,22 +102,22 @@ final class Applications {
     }
 
     /** The instances of all applications. */
-    Stream<Shown> all() {
+    Stream<EurekaInstance> all() {
         return names().stream().flatMap(name -> instances(of(name)).values().stream());
     }
 
     /** The document of one application. */
-    static ObjectNode application(String name, Collection<Shown> instances) {
+    static ObjectNode application(String name, Collection<EurekaInstance> instances) {
         ObjectNode json = JSON.objectNode().put("name", name);
         ArrayNode list = json.putArray("instance");
-        instances.forEach(shown -> list.add(shown.json()));
+        instances.forEach(instance -> list.add(instance.json()));
         return json;
     }
 
     /** The document of all applications, with only the instances that match the predicate. */
-    ObjectNode list(Predicate<Shown> wanted, long version) {
-        List<Shown> instances = all().filter(wanted).toList();
-        return list(instances.stream().map(Shown::json), hash(instances.stream()), version);
+    ObjectNode list(Predicate<EurekaInstance> wanted, long version) {
+        List<EurekaInstance> instances = all().filter(wanted).toList();
+        return list(instances.stream().map(EurekaInstance::json), hash(instances.stream()), version);
     }
 
     /** Groups the documents of instances by application. */
@@ -139,9 +139,9 @@ final class Applications {
      * The number of instances with each status, such as {@code DOWN_1_UP_2_}. A client whose own count differs fetches
      * the whole registry.
      */
-    static String hash(Stream<Shown> instances) {
+    static String hash(Stream<EurekaInstance> instances) {
         Map<String, Integer> counts = new TreeMap<>();
-        instances.forEach(shown -> counts.merge(shown.status().name(), 1, Integer::sum));
+        instances.forEach(instance -> counts.merge(instance.status().name(), 1, Integer::sum));
         StringBuilder hash = new StringBuilder();
         counts.forEach(
                 (status, count) -> hash.append(status).append('_').append(count).append('_'));

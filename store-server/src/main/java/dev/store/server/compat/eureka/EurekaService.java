@@ -44,19 +44,19 @@ final class EurekaService implements WholeAnswers {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Calls store;
-    private final Gate gate;
+    private final Gate authorizer;
     private final Applications applications;
-    private final Changing changing;
-    private final WholeList whole;
-    private final WholeList delta;
+    private final EurekaWrites writes;
+    private final ApplicationListCache allApplications;
+    private final ApplicationListCache delta;
 
-    EurekaService(Calls store, Applications applications, RecentChanges changes, Gate gate, Records records) {
-        this.gate = gate;
+    EurekaService(Calls store, Applications applications, RecentChanges changes, Gate authorizer, Records records) {
+        this.authorizer = authorizer;
         this.store = store;
         this.applications = applications;
-        this.changing = new Changing(applications, records, System::currentTimeMillis);
-        this.whole = new WholeList(changes::registryVersion, () -> applications.list(shown -> true, 1));
-        this.delta = new WholeList(changes::deltaVersion, changes::list);
+        this.writes = new EurekaWrites(applications, records, System::currentTimeMillis);
+        this.allApplications = new ApplicationListCache(changes::registryVersion, () -> applications.list(shown -> true, 1));
+        this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
     }
 
     @Override
@@ -65,28 +65,28 @@ final class EurekaService implements WholeAnswers {
             return HttpResponse.of(HttpStatus.BAD_REQUEST, MediaType.PLAIN_TEXT_UTF_8, Utf8Targets.ERROR);
         }
         boolean json = request.headers().get(HttpHeaderNames.ACCEPT, "").contains("json");
-        CompletableFuture<HttpResponse> answer;
+        CompletableFuture<HttpResponse> response;
         try {
-            Route route = Route.of(request.method(), context.path().substring(PATH.length()));
-            answer = route.isRead()
+            EurekaRoute route = EurekaRoute.of(request.method(), context.path().substring(PATH.length()));
+            response = route.isRead()
                     ? LargeBodies.gather(context, () -> read(context, route, json))
-                    : request.aggregate().thenCompose(body -> change(context, route, body.content(), json));
+                    : request.aggregate().thenCompose(body -> applyWrite(context, route, body.content(), json));
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return HttpResponse.of(answer.exceptionally(failure -> {
+        return HttpResponse.of(response.exceptionally(failure -> {
             EurekaException error = EurekaException.of(failure);
             return HttpResponse.of(HttpStatus.valueOf(error.status()), MediaType.PLAIN_TEXT_UTF_8, error.text());
         }));
     }
 
-    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, Route route, boolean json) {
+    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, EurekaRoute route, boolean json) {
         return switch (route.operation()) {
-            case GET_ALL -> list(context, json, () -> whole.bytes(json));
+            case GET_ALL -> list(context, json, () -> allApplications.bytes(json));
             case GET_DELTA -> list(context, json, () -> delta.bytes(json));
             case GET_VIP, GET_SECURE_VIP -> {
-                boolean secure = route.operation() == Route.Operation.GET_SECURE_VIP;
-                Predicate<Shown> wanted = shown -> shown.hasVip(route.name(), secure);
+                boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
+                Predicate<EurekaInstance> wanted = shown -> shown.hasVip(route.name(), secure);
                 yield list(context, json, () -> bytes(applications.list(wanted, NO_VERSION), json));
             }
             case GET_BY_ID ->
@@ -98,7 +98,7 @@ final class EurekaService implements WholeAnswers {
         };
     }
 
-    private Shown byId(String id) {
+    private EurekaInstance byId(String id) {
         return applications
                 .all()
                 .filter(shown -> shown.id().equals(id))
@@ -109,25 +109,25 @@ final class EurekaService implements WholeAnswers {
     /** A list can be large, so it is serialized off the event loops. */
     private CompletableFuture<HttpResponse> list(
             ServiceRequestContext context, boolean json, Supplier<HttpData> bytes) {
-        return may(context, NameRange.ALL)
+        return requireRead(context, NameRange.ALL)
                 .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
     }
 
-    private CompletableFuture<HttpResponse> application(ServiceRequestContext context, Route route, boolean json) {
-        return may(context, NameRange.of(Registration.service(route.name()))).thenApply(caller -> {
+    private CompletableFuture<HttpResponse> application(ServiceRequestContext context, EurekaRoute route, boolean json) {
+        return requireRead(context, NameRange.of(EurekaRegistration.service(route.name()))).thenApply(caller -> {
             List<KnownService> found = permitted(context, caller, route.name(), RequiredPermission::read);
-            if (route.operation() == Route.Operation.GET_INSTANCE) {
-                Shown shown = Applications.find(found, route.id());
+            if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
+                EurekaInstance shown = Applications.find(found, route.id());
                 if (shown == null) {
                     throw EurekaException.notFound();
                 }
                 return response(context, bytes(root("instance", shown.json()), json), json);
             }
-            Collection<Shown> instances = Applications.instances(found).values();
+            Collection<EurekaInstance> instances = Applications.instances(found).values();
             if (instances.isEmpty()) {
                 throw EurekaException.notFound();
             }
-            ObjectNode application = Applications.application(Shown.application(route.name()), instances);
+            ObjectNode application = Applications.application(EurekaInstance.application(route.name()), instances);
             return response(context, bytes(root("application", application), json), json);
         });
     }
@@ -140,26 +140,26 @@ final class EurekaService implements WholeAnswers {
     /** The services of an application, without those that differ in letter case and belong to another tenant. */
     private List<KnownService> permitted(
             ServiceRequestContext context, Caller caller, String application, Permission permission) {
-        ReadFilter filter = gate.filter(caller, context.method() + " " + context.path());
+        ReadFilter filter = authorizer.filter(caller, context.method() + " " + context.path());
         return applications.of(application).stream()
                 .filter(service -> filter.allows(permission.of(
                         AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameRange.of(service.name()))))
                 .toList();
     }
 
-    private CompletableFuture<Caller> may(ServiceRequestContext context, NameRange names) {
+    private CompletableFuture<Caller> requireRead(ServiceRequestContext context, NameRange names) {
         return store.admit(context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
     }
 
-    private CompletableFuture<HttpResponse> change(
-            ServiceRequestContext context, Route route, HttpData content, boolean json) {
+    private CompletableFuture<HttpResponse> applyWrite(
+            ServiceRequestContext context, EurekaRoute route, HttpData content, boolean json) {
         // Checked first, so that the status does not tell other callers whether the instance exists.
         RequiredPermission any = RequiredPermission.any(
                 AccessKind.ACCESS_KIND_SERVICES,
                 Applications.NAMESPACE,
-                NameRange.of(Registration.service(route.name())));
+                NameRange.of(EurekaRegistration.service(route.name())));
         return store.admit(context, any).thenCompose(caller -> {
-            Changing.Asked asked = new Changing.Asked(
+            EurekaWrites.WriteRequest write = new EurekaWrites.WriteRequest(
                     store.by(context),
                     route.name(),
                     route.id(),
@@ -168,29 +168,29 @@ final class EurekaService implements WholeAnswers {
                     () -> permitted(context, caller, route.name(), RequiredPermission::any));
             return switch (route.operation()) {
                 case REGISTER ->
-                    changing.register(asked, form(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));
-                case RENEW -> renew(context, asked, json);
-                case CANCEL -> ok(changing.cancel(asked));
-                case SET_OVERRIDE -> ok(changing.setOverride(asked));
-                case REMOVE_OVERRIDE -> ok(changing.removeOverride(asked));
-                case ADD_METADATA -> ok(changing.addMetadata(asked));
+                    writes.register(write, parseRegistration(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));
+                case RENEW -> renew(context, write, json);
+                case CANCEL -> ok(writes.cancel(write));
+                case SET_OVERRIDE -> ok(writes.setOverride(write));
+                case REMOVE_OVERRIDE -> ok(writes.removeOverride(write));
+                case ADD_METADATA -> ok(writes.addMetadata(write));
                 default -> throw new IllegalStateException(route.operation() + " is a read");
             };
         });
     }
 
-    private CompletableFuture<HttpResponse> renew(ServiceRequestContext context, Changing.Asked asked, boolean json) {
-        String override = asked.params().get(OVERRIDE_PARAMETER, Status.UNKNOWN.name());
-        if (asked.replicated() && !override.equals(Status.UNKNOWN.name())) {
+    private CompletableFuture<HttpResponse> renew(ServiceRequestContext context, EurekaWrites.WriteRequest write, boolean json) {
+        String override = write.params().get(OVERRIDE_PARAMETER, EurekaStatus.UNKNOWN.name());
+        if (write.replicated() && !override.equals(EurekaStatus.UNKNOWN.name())) {
             throw EurekaException.badRequest(
                     OVERRIDE_PARAMETER + ": not supported in a replicated renewal; set it with PUT apps/APP/ID/status");
         }
-        return changing.renew(asked).thenCompose(newer -> {
+        return writes.renew(write).thenCompose(newer -> {
             if (newer.isEmpty()) {
                 return CompletableFuture.completedFuture(empty(HttpStatus.OK));
             }
             // The response shows the instance, for which the permission to write is not enough.
-            return may(context, NameRange.of(newer.get().instance().getService()))
+            return requireRead(context, NameRange.of(newer.get().instance().getService()))
                     .thenApply(caller -> HttpResponse.of(
                             HttpStatus.CONFLICT,
                             type(json),
@@ -198,8 +198,8 @@ final class EurekaService implements WholeAnswers {
         });
     }
 
-    private static CompletableFuture<HttpResponse> ok(CompletableFuture<?> change) {
-        return change.thenApply(done -> empty(HttpStatus.OK));
+    private static CompletableFuture<HttpResponse> ok(CompletableFuture<?> applyWrite) {
+        return applyWrite.thenApply(done -> empty(HttpStatus.OK));
     }
 
     private static HttpResponse empty(HttpStatus status) {
@@ -207,8 +207,8 @@ final class EurekaService implements WholeAnswers {
     }
 
     /** The tree of a registration in JSON or XML. */
-    static JsonNode form(HttpData content) {
-        return Forms.read(content.array());
+    static JsonNode parseRegistration(HttpData content) {
+        return RegistrationParser.read(content.array());
     }
 
     private static ObjectNode root(String name, ObjectNode value) {
@@ -219,7 +219,7 @@ final class EurekaService implements WholeAnswers {
 
     static HttpData bytes(ObjectNode tree, boolean json) {
         try {
-            return json ? HttpData.wrap(JSON.writeValueAsBytes(tree)) : HttpData.ofUtf8(Xml.write(tree));
+            return json ? HttpData.wrap(JSON.writeValueAsBytes(tree)) : HttpData.ofUtf8(EurekaXml.write(tree));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot write the response as JSON", e);
         }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class RecentChanges implements KnownServices.Changes {
     /** The same retention as in Eureka. */
-    private static final long KEPT_NANOS = Duration.ofMinutes(3).toNanos();
+    private static final long RETENTION_NANOS = Duration.ofMinutes(3).toNanos();
 
     private static final int MAX_DELETIONS = 10_000;
 
@@ -38,7 +38,7 @@ final class RecentChanges implements KnownServices.Changes {
     private final Set<String> outdated = ConcurrentHashMap.newKeySet();
 
     /** The instances of each application at the last comparison. Guarded by this, as are the following fields. */
-    private final Map<String, Map<String, Shown>> known = new HashMap<>();
+    private final Map<String, Map<String, EurekaInstance>> known = new HashMap<>();
 
     /** The oldest change comes first. An instance is in at most one of the two maps. */
     private final Map<Key, Change> updates = new LinkedHashMap<>();
@@ -48,7 +48,7 @@ final class RecentChanges implements KnownServices.Changes {
 
     private record Key(String application, String id) {}
 
-    private record Change(long atNanos, Shown instance) {}
+    private record Change(long atNanos, EurekaInstance instance) {}
 
     /**
      * Creates the tracker.
@@ -90,7 +90,7 @@ final class RecentChanges implements KnownServices.Changes {
         return Applications.list(
                 Stream.concat(
                         updates.values().stream().map(change -> change.instance.json()),
-                        deletions.values().stream().map(change -> change.instance.json(Shown.DELETED))),
+                        deletions.values().stream().map(change -> change.instance.json(EurekaInstance.DELETED))),
                 Applications.hash(known.values().stream().flatMap(instances -> instances.values().stream())),
                 deltaVersion);
     }
@@ -100,7 +100,7 @@ final class RecentChanges implements KnownServices.Changes {
         if (namespace.equals(Applications.NAMESPACE)) {
             registryVersion.incrementAndGet();
             if (tracking.get()) {
-                services.forEach(service -> outdated.add(Shown.application(service)));
+                services.forEach(service -> outdated.add(EurekaInstance.application(service)));
                 schedule();
             }
         }
@@ -125,8 +125,8 @@ final class RecentChanges implements KnownServices.Changes {
     }
 
     private void compare(String application) {
-        Map<String, Shown> now = Applications.instances(applications.of(application));
-        Map<String, Shown> before = known.getOrDefault(application, Map.of());
+        Map<String, EurekaInstance> now = Applications.instances(applications.of(application));
+        Map<String, EurekaInstance> before = known.getOrDefault(application, Map.of());
         now.forEach((id, instance) -> {
             if (!instance.equals(before.get(id))) {
                 record(updates, new Key(application, id), instance);
@@ -144,7 +144,7 @@ final class RecentChanges implements KnownServices.Changes {
         }
     }
 
-    private void record(Map<Key, Change> changes, Key key, Shown instance) {
+    private void record(Map<Key, Change> changes, Key key, EurekaInstance instance) {
         updates.remove(key);
         deletions.remove(key);
         changes.put(key, new Change(nanos.getAsLong(), instance));
@@ -154,7 +154,7 @@ final class RecentChanges implements KnownServices.Changes {
     private void expire(Map<Key, Change> changes, int maxSize) {
         long now = nanos.getAsLong();
         Iterator<Change> oldest = changes.values().iterator();
-        while (oldest.hasNext() && (now - oldest.next().atNanos > KEPT_NANOS || changes.size() > maxSize)) {
+        while (oldest.hasNext() && (now - oldest.next().atNanos > RETENTION_NANOS || changes.size() > maxSize)) {
             oldest.remove();
             deltaVersion++;
         }

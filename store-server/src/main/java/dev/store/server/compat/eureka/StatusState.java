@@ -15,50 +15,50 @@ import org.jspecify.annotations.Nullable;
  * @param drained whether the instance was drained through another interface, which a registration must not undo
  */
 record StatusState(
-        Status reported, Status current, @Nullable Status override, boolean drained) {
+        EurekaStatus reported, EurekaStatus current, @Nullable EurekaStatus override, boolean drained) {
     /** The check through which other interfaces see the status. */
     private static final String CHECK = "eureka";
 
     /** The state after a first registration. */
-    static StatusState first(Status reported, @Nullable Status override) {
+    static StatusState first(EurekaStatus reported, @Nullable EurekaStatus override) {
         return new StatusState(reported, decide(reported, override, null), override, false);
     }
 
     /** Reads the state of any instance. Older releases and other interfaces do not store the current status. */
     static StatusState of(Instance instance) {
-        Status reported = Objects.requireNonNullElse(stored(instance, Fields.STATUS), Status.UP);
-        Status override = stored(instance, Fields.OVERRIDE);
-        Status last = Objects.requireNonNullElse(stored(instance, Fields.CURRENT_STATUS), reported);
-        Status current = decide(last, override, null);
+        EurekaStatus reported = Objects.requireNonNullElse(stored(instance, EurekaFields.STATUS), EurekaStatus.UP);
+        EurekaStatus override = stored(instance, EurekaFields.OVERRIDE);
+        EurekaStatus last = Objects.requireNonNullElse(stored(instance, EurekaFields.CURRENT_STATUS), reported);
+        EurekaStatus current = decide(last, override, null);
         if (drains(current, override) && !instance.getDraining()) {
             // An operator has turned draining off through another interface.
-            Status resumed = reported.isHealthy() ? Status.UP : reported;
+            EurekaStatus resumed = reported.isHealthy() ? EurekaStatus.UP : reported;
             return new StatusState(reported, resumed, null, false);
         }
         return new StatusState(reported, current, override, instance.getDraining() && !drains(current, override));
     }
 
-    private static @Nullable Status stored(Instance instance, String field) {
-        String text = Fields.get(instance, field, "");
-        return text.isEmpty() ? null : Status.of(text);
+    private static @Nullable EurekaStatus stored(Instance instance, String field) {
+        String text = EurekaFields.get(instance, field, "");
+        return text.isEmpty() ? null : EurekaStatus.of(text);
     }
 
     /**
      * Eureka's rules, of which the first that matches wins: an instance that says that it cannot serve is believed; an override
      * applies; an instance that is {@code UP} or {@code OUT_OF_SERVICE} stays so; otherwise the instance is believed.
      */
-    private static Status decide(Status said, @Nullable Status override, @Nullable Status before) {
-        if (!said.isHealthy()) {
-            return said;
+    private static EurekaStatus decide(EurekaStatus claimed, @Nullable EurekaStatus override, @Nullable EurekaStatus before) {
+        if (!claimed.isHealthy()) {
+            return claimed;
         }
         if (override != null) {
             return override;
         }
-        return before != null && before.isHealthy() ? before : said;
+        return before != null && before.isHealthy() ? before : claimed;
     }
 
-    private static boolean drains(Status current, @Nullable Status override) {
-        return current == Status.OUT_OF_SERVICE || (override != null && override != Status.UP);
+    private static boolean drains(EurekaStatus current, @Nullable EurekaStatus override) {
+        return current == EurekaStatus.OUT_OF_SERVICE || (override != null && override != EurekaStatus.UP);
     }
 
     /**
@@ -67,12 +67,12 @@ record StatusState(
      * @param replicated whether a Eureka server forwarded it, in which case the previous status does not count
      */
     StatusState registeredAgain(StatusState form, boolean replicated) {
-        Status kept = override == null ? form.override : override;
+        EurekaStatus kept = override == null ? form.override : override;
         return new StatusState(form.reported, decide(form.reported, kept, replicated ? null : current), kept, drained);
     }
 
     /** The state after an operator has set a status. Eureka records no override for the status that is already shown. */
-    StatusState overridden(Status value) {
+    StatusState overridden(EurekaStatus value) {
         return value == shown() ? this : new StatusState(reported, value, value, false);
     }
 
@@ -81,21 +81,21 @@ record StatusState(
      *
      * @param value the status from now on; null for the one that the instance reported last
      */
-    StatusState overrideRemoved(@Nullable Status value) {
+    StatusState overrideRemoved(@Nullable EurekaStatus value) {
         return override == null && !drained
                 ? this
                 : new StatusState(reported, value == null ? reported : value, null, false);
     }
 
-    Status shown() {
-        return drained && current == Status.UP ? Status.OUT_OF_SERVICE : current;
+    EurekaStatus shown() {
+        return drained && current == EurekaStatus.UP ? EurekaStatus.OUT_OF_SERVICE : current;
     }
 
     /** Stores the state, and translates it into the health and draining that other interfaces see. */
     Instance.Builder writeTo(Instance.Builder instance) {
-        Fields.set(instance, Fields.STATUS, reported.name());
-        Fields.set(instance, Fields.CURRENT_STATUS, current.name());
-        Fields.set(instance, Fields.OVERRIDE, override == null ? null : override.name());
+        EurekaFields.set(instance, EurekaFields.STATUS, reported.name());
+        EurekaFields.set(instance, EurekaFields.CURRENT_STATUS, current.name());
+        EurekaFields.set(instance, EurekaFields.OVERRIDE, override == null ? null : override.name());
         Check check = Check.newBuilder()
                 .setName(CHECK)
                 .setReported(ReportedCheck.getDefaultInstance())

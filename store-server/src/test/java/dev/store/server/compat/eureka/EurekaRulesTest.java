@@ -132,7 +132,7 @@ class EurekaRulesTest extends OneNode {
     }
 
     @Test
-    void allFieldsComeBackAndZoneVersionAndSecurePortSteerTraffic() throws Exception {
+    void allFieldsAreReturnedAndZoneVersionAndSecurePortAffectRouting() throws Exception {
         register("""
                 'asgName':'group','port':{'$':8080,'@enabled':'false'},'securePort':{'$':8443,'@enabled':'true'},
                 'dataCenterInfo':{'name':'Amazon','metadata':{'instance-id':'i-1','availability-zone':'b'}},

@@ -59,11 +59,11 @@ class EurekaTest extends OneNode {
     }
 
     private JsonNode get(String path) {
-        HttpResponse<String> answer = send("GET", path, "", "application/json");
+        HttpResponse<String> response = send("GET", path, "", "application/json");
         try {
-            return answer.statusCode() == 200 ? JSON.readTree(answer.body()) : JSON.nullNode();
+            return response.statusCode() == 200 ? JSON.readTree(response.body()) : JSON.nullNode();
         } catch (IOException e) {
-            throw new AssertionError(answer.body(), e);
+            throw new AssertionError(response.body(), e);
         }
     }
 
@@ -88,7 +88,7 @@ class EurekaTest extends OneNode {
     }
 
     @Test
-    void anApplicationRegistersRenewsAndLeaves() {
+    void anInstanceRegistersRenewsAndCancels() {
         assertThat(status("PUT", "apps/" + app + "/host:1")).isEqualTo(404);
 
         register("UP");
@@ -114,7 +114,7 @@ class EurekaTest extends OneNode {
     }
 
     @Test
-    void aStatusOverTheHeadOfAnInstanceStaysUntilItIsTakenBack() {
+    void aStatusOverrideStaysUntilItIsRemoved() {
         register("UP");
 
         assertThat(status("PUT", "apps/" + app + "/host:1/status?value=OUT_OF_SERVICE"))
@@ -136,7 +136,7 @@ class EurekaTest extends OneNode {
     }
 
     @Test
-    void instancesOfTheRegistryAreAmongTheChangesAndInTheList() {
+    void instancesOfOtherInterfacesAreInTheDeltaAndTheList() {
         get("apps/delta");
         node().discovery()
                 .register(RegisterRequest.newBuilder()
@@ -165,7 +165,7 @@ class EurekaTest extends OneNode {
     }
 
     @Test
-    void whatIsWrongIsToldInALine() {
+    void invalidInputGetsAOneLineError() {
         String entity = "<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/hostname\">]><instance><app>&x;</app></instance>";
         for (String form : List.of(
                 "",
@@ -178,9 +178,9 @@ class EurekaTest extends OneNode {
                 "<instance>",
                 "<a>".repeat(100),
                 entity)) {
-            HttpResponse<String> answer = send("POST", "apps/" + app, form, "*/*");
-            assertThat(answer.statusCode()).as(form).isEqualTo(400);
-            assertThat(answer.body()).isNotEmpty().doesNotContain("\n", "Exception", "\tat ");
+            HttpResponse<String> response = send("POST", "apps/" + app, form, "*/*");
+            assertThat(response.statusCode()).as(form).isEqualTo(400);
+            assertThat(response.body()).isNotEmpty().doesNotContain("\n", "Exception", "\tat ");
         }
         assertThat(status("GET", "none")).isEqualTo(404);
         assertThat(status("PATCH", "apps/" + app)).isEqualTo(405);

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
  * Reads the fields of a registration leniently. Eureka's clients send numbers as strings and strings as numbers, and
  * null for unknown values.
  */
-final class Text {
-    private static final int SHOWN = 64;
+final class LenientFields {
+    private static final int MAX_QUOTED_CHARACTERS = 64;
 
-    private Text() {}
+    private LenientFields() {}
 
     /** A field as a string; empty if it is missing. */
     static String of(JsonNode form, String field) {
@@ -22,18 +22,18 @@ final class Text {
             return value.path("$").asText();
         }
         if (!value.isValueNode()) {
-            throw EurekaException.badRequest(shown(field) + ": " + shown(value.toString()) + " (expected: a string)");
+            throw EurekaException.badRequest(sanitize(field) + ": " + sanitize(value.toString()) + " (expected: a string)");
         }
         return value.asText();
     }
 
     /** A field as a 32-bit integer. */
-    static long number(JsonNode form, String field, long unless) {
+    static long number(JsonNode form, String field, long fallback) {
         String text = of(form, field);
         try {
-            return text.isEmpty() ? unless : Integer.parseInt(text.strip());
+            return text.isEmpty() ? fallback : Integer.parseInt(text.strip());
         } catch (NumberFormatException e) {
-            throw EurekaException.badRequest(field + ": " + shown(text) + " (expected: a 32-bit integer)");
+            throw EurekaException.badRequest(field + ": " + sanitize(text) + " (expected: a 32-bit integer)");
         }
     }
 
@@ -43,11 +43,11 @@ final class Text {
     }
 
     /** Prepares client input for an error message: truncated, and with control characters replaced. */
-    static String shown(String text) {
+    static String sanitize(String text) {
         StringBuilder safe = new StringBuilder();
         text.codePoints()
-                .limit(SHOWN)
+                .limit(MAX_QUOTED_CHARACTERS)
                 .forEach(point -> safe.appendCodePoint(Character.isISOControl(point) ? '?' : point));
-        return safe.append(text.length() > SHOWN ? "…" : "").toString();
+        return safe.append(text.length() > MAX_QUOTED_CHARACTERS ? "…" : "").toString();
     }
 }

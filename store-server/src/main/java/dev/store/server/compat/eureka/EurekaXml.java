@@ -16,11 +16,11 @@ import javax.xml.stream.XMLStreamReader;
  * Converts between XML and the tree of Eureka's JSON format. Attributes are fields that start with {@code @}, and the
  * text of an element with attributes is the field {@code $}.
  */
-final class Xml {
+final class EurekaXml {
     private static final int MAX_DEPTH = 16;
     private static final String METADATA = "metadata";
 
-    private Xml() {}
+    private EurekaXml() {}
 
     /** Parses a document into a tree whose only field is the root element. DTDs and external entities are rejected. */
     static JsonNode read(byte[] document) {
@@ -63,12 +63,12 @@ final class Xml {
                 }
                 case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(reader.getText());
                 case XMLStreamConstants.END_ELEMENT -> {
-                    String said = text.toString().strip();
+                    String content = text.toString().strip();
                     if (fields.isEmpty()) {
-                        return TextNode.valueOf(said);
+                        return TextNode.valueOf(content);
                     }
-                    if (!said.isEmpty()) {
-                        fields.put("$", said);
+                    if (!content.isEmpty()) {
+                        fields.put("$", content);
                     }
                     return fields;
                 }

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each Eureka route requires the same permissions as the calls behind it. */
-class EurekaRightsTest extends OneNode {
+class EurekaPermissionsTest extends OneNode {
     private static final List<String> REQUESTS = List.of(
             "/eureka/apps:GET",
             "/eureka/apps/delta:GET",
@@ -37,7 +37,7 @@ class EurekaRightsTest extends OneNode {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Test
-    void eachPathIsForThoseWhoMayMakeTheCallsBehindIt() throws IOException, InterruptedException {
+    void eachRouteRequiresThePermissionsOfItsCalls() throws IOException, InterruptedException {
         CallerKinds callers = new CallerKinds(TestRights.enforce(node()));
         WhoMayCall table = new WhoMayCall();
         List<String> wrong = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the parts of a Eureka registration for which {@link Instance} has no field. They are adapter fields with the prefix
  * {@code eureka.}, except for those that released versions keep in metadata, where older members and users' programs read them.
  */
-final class Fields {
+final class EurekaFields {
     static final String PREFIX = "eureka.";
 
     static final String STATUS = "status";
@@ -82,7 +82,7 @@ final class Fields {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._:@-]{1," + Limits.DISCOVERY_NAME_CHARACTERS + "}");
 
-    private Fields() {}
+    private EurekaFields() {}
 
     /** Whether the instance was registered through Eureka. */
     static boolean isEureka(InstanceOrBuilder instance) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param name the application, virtual address or id in the second segment; empty if there is none
  * @param id the instance in the third segment; empty if there is none
  */
-record Route(Operation operation, String name, String id) {
+record EurekaRoute(Operation operation, String name, String id) {
     private static final String VERSION = "v2/";
 
     /** A literal segment comes before the wildcard that would also match it. */
@@ -55,7 +55,7 @@ record Route(Operation operation, String name, String id) {
      *
      * @param path the path below {@code /eureka/}, still percent-encoded, because an id may contain a slash
      */
-    static Route of(HttpMethod method, String path) {
+    static EurekaRoute of(HttpMethod method, String path) {
         List<String> segments = Stream.of(
                         (path.startsWith(VERSION) ? path.substring(VERSION.length()) : path).split("/"))
                 .map(segment -> URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8))
@@ -66,7 +66,7 @@ record Route(Operation operation, String name, String id) {
             if (operation.matches(segments)) {
                 pathExists = true;
                 if (operation.method.equals(wanted)) {
-                    return new Route(operation, segment(segments, 1), segment(segments, 2));
+                    return new EurekaRoute(operation, segment(segments, 1), segment(segments, 2));
                 }
             }
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * they use optimistic concurrency: they read the cluster's current state, write only if the instance has not changed
  * since, and otherwise retry.
  */
-final class Changing {
+final class EurekaWrites {
     private static final int ATTEMPTS = 8;
     private static final int MAX_REPLACED = 8;
 
@@ -44,7 +44,7 @@ final class Changing {
     private final Records records;
     private final LongSupplier wallClockMillis;
 
-    Changing(Applications applications, Records records, LongSupplier wallClockMillis) {
+    EurekaWrites(Applications applications, Records records, LongSupplier wallClockMillis) {
         this.applications = applications;
         this.records = records;
         this.wallClockMillis = wallClockMillis;
@@ -58,7 +58,7 @@ final class Changing {
      * @param replicated whether the request says that a Eureka server forwarded it
      * @param services the current services of the application for which the caller has a permission
      */
-    record Asked(
+    record WriteRequest(
             Channel store,
             String application,
             String id,
@@ -66,35 +66,35 @@ final class Changing {
             boolean replicated,
             Supplier<List<KnownService>> services) {}
 
-    CompletableFuture<?> register(Asked asked, JsonNode form) {
-        Instance instance = Registration.of(form, asked.application);
+    CompletableFuture<?> register(WriteRequest write, JsonNode form) {
+        Instance instance = EurekaRegistration.of(form, write.application);
         return retrying(
                 () -> {
-                    List<KnownService> own = asked.services.get().stream()
+                    List<KnownService> own = write.services.get().stream()
                             .filter(service -> service.name().equals(instance.getService()))
                             .toList();
-                    List<Shown> earlier = Applications.withId(own, instance.getId());
+                    List<EurekaInstance> earlier = Applications.withId(own, instance.getId());
                     Instance.Builder next =
-                            merged(instance, earlier.isEmpty() ? null : registered(earlier.get(0)), asked.replicated);
-                    return write(asked, next, Shown.ADDED, earlier);
+                            merged(instance, earlier.isEmpty() ? null : registered(earlier.get(0)), write.replicated);
+                    return write(write, next, EurekaInstance.ADDED, earlier);
                 },
                 1);
     }
 
     private Instance.Builder merged(Instance form, @Nullable Instance before, boolean replicated) {
         Instance.Builder next = form.toBuilder();
-        Fields.set(next, Fields.SERVICE_UP, 0);
-        if (Fields.get(form, Fields.DIRTY) == null) {
+        EurekaFields.set(next, EurekaFields.SERVICE_UP, 0);
+        if (EurekaFields.get(form, EurekaFields.DIRTY) == null) {
             // The clocks of members differ, and that must not make a later registration look older.
-            boolean byServer = before != null && Fields.get(before, Fields.DIRTY_BY_SERVER) != null;
-            long earliest = before != null && byServer ? Fields.number(before, Fields.DIRTY, 0) : 0;
-            Fields.set(next, Fields.DIRTY, Math.max(earliest, wallClockMillis.getAsLong()));
-            Fields.set(next, Fields.DIRTY_BY_SERVER, "true");
+            boolean byServer = before != null && EurekaFields.get(before, EurekaFields.DIRTY_BY_SERVER) != null;
+            long earliest = before != null && byServer ? EurekaFields.number(before, EurekaFields.DIRTY, 0) : 0;
+            EurekaFields.set(next, EurekaFields.DIRTY, Math.max(earliest, wallClockMillis.getAsLong()));
+            EurekaFields.set(next, EurekaFields.DIRTY_BY_SERVER, "true");
         }
         if (before == null) {
             return next;
         }
-        if (Fields.number(before, Fields.DIRTY, Long.MIN_VALUE) > Fields.number(next, Fields.DIRTY, 0)) {
+        if (EurekaFields.number(before, EurekaFields.DIRTY, Long.MIN_VALUE) > EurekaFields.number(next, EurekaFields.DIRTY, 0)) {
             // A delayed registration only renews the lease.
             return before.toBuilder();
         }
@@ -103,7 +103,7 @@ final class Changing {
         if (next.getVersion().isEmpty() && !before.containsMetadata("version")) {
             next.setVersion(before.getVersion());
         }
-        Fields.set(next, Fields.SERVICE_UP, Fields.get(before, Fields.SERVICE_UP));
+        EurekaFields.set(next, EurekaFields.SERVICE_UP, EurekaFields.get(before, EurekaFields.SERVICE_UP));
         return StatusState.of(before)
                 .registeredAgain(StatusState.of(form), replicated)
                 .writeTo(next);
@@ -114,43 +114,43 @@ final class Changing {
      *
      * @return the stored instance if a replicating server sent an older timestamp, and therefore needs the newer state
      */
-    CompletableFuture<Optional<Shown>> renew(Asked asked) {
-        Long sent = dirtyTimestamp(asked);
-        Shown known = Applications.find(asked.services.get(), asked.id);
+    CompletableFuture<Optional<EurekaInstance>> renew(WriteRequest write) {
+        Long sent = dirtyTimestamp(write);
+        EurekaInstance known = Applications.find(write.services.get(), write.id);
         if (known != null && !mustRegister(known, sent)) {
-            return renew(asked, known, sent);
+            return renew(write, known, sent);
         }
         // This member may not have applied the last registration yet.
         return records.fresh(ReadOptions.getDefaultInstance())
-                .thenCompose(revision -> renew(asked, found(asked), sent));
+                .thenCompose(revision -> renew(write, found(write), sent));
     }
 
-    private static CompletableFuture<Optional<Shown>> renew(Asked asked, Shown shown, @Nullable Long sent) {
-        if (isUnknown(shown)) {
+    private static CompletableFuture<Optional<EurekaInstance>> renew(WriteRequest write, EurekaInstance target, @Nullable Long sent) {
+        if (isUnknown(target)) {
             throw EurekaException.notFound();
         }
-        return heartbeat(asked, shown).thenApply(done -> {
-            if (mustRegister(shown, sent)) {
+        return heartbeat(write, target).thenApply(done -> {
+            if (mustRegister(target, sent)) {
                 throw EurekaException.notFound();
             }
-            boolean older = sent != null && sent < Fields.number(shown.instance(), Fields.DIRTY, Long.MIN_VALUE);
-            return older && asked.replicated ? Optional.of(shown) : Optional.empty();
+            boolean older = sent != null && sent < EurekaFields.number(target.instance(), EurekaFields.DIRTY, Long.MIN_VALUE);
+            return older && write.replicated ? Optional.of(target) : Optional.empty();
         });
     }
 
-    private static boolean mustRegister(Shown shown, @Nullable Long sent) {
-        return isUnknown(shown)
-                || (sent != null && sent > Fields.number(shown.instance(), Fields.DIRTY, Long.MAX_VALUE));
+    private static boolean mustRegister(EurekaInstance target, @Nullable Long sent) {
+        return isUnknown(target)
+                || (sent != null && sent > EurekaFields.number(target.instance(), EurekaFields.DIRTY, Long.MAX_VALUE));
     }
 
-    private static boolean isUnknown(Shown shown) {
-        return StatusState.of(shown.instance()).current() == Status.UNKNOWN;
+    private static boolean isUnknown(EurekaInstance target) {
+        return StatusState.of(target.instance()).current() == EurekaStatus.UNKNOWN;
     }
 
-    private static CompletableFuture<?> heartbeat(Asked asked, Shown shown) {
+    private static CompletableFuture<?> heartbeat(WriteRequest write, EurekaInstance target) {
         HeartbeatRequest request =
-                HeartbeatRequest.newBuilder().addRefs(shown.ref()).build();
-        return Calls.call(asked.store, DiscoveryGrpc.getHeartbeatMethod(), request)
+                HeartbeatRequest.newBuilder().addRefs(target.ref()).build();
+        return Calls.call(write.store, DiscoveryGrpc.getHeartbeatMethod(), request)
                 .thenAccept(response -> {
                     if (response.getOutcomes(0) == HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN) {
                         throw EurekaException.notFound();
@@ -158,14 +158,14 @@ final class Changing {
                 });
     }
 
-    CompletableFuture<?> cancel(Asked asked) {
+    CompletableFuture<?> cancel(WriteRequest write) {
         return records.fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
             CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
-            for (Shown shown : Applications.withId(asked.services.get(), asked.id)) {
+            for (EurekaInstance target : Applications.withId(write.services.get(), write.id)) {
                 DeregisterRequest request =
-                        DeregisterRequest.newBuilder().setRef(shown.ref()).build();
+                        DeregisterRequest.newBuilder().setRef(target.ref()).build();
                 any = any.thenCombine(
-                        Calls.call(asked.store, DiscoveryGrpc.getDeregisterMethod(), request)
+                        Calls.call(write.store, DiscoveryGrpc.getDeregisterMethod(), request)
                                 .thenApply(DeregisterResponse::getFound),
                         Boolean::logicalOr);
             }
@@ -177,77 +177,77 @@ final class Changing {
         });
     }
 
-    CompletableFuture<?> setOverride(Asked asked) {
-        return modify(asked, shown -> {
-            Status value = Status.ofParameter(asked.params.get("value", ""));
-            return Fields.isEureka(shown.instance())
-                    ? changeStatus(asked, shown, status -> status.overridden(value))
+    CompletableFuture<?> setOverride(WriteRequest write) {
+        return modify(write, target -> {
+            EurekaStatus value = EurekaStatus.ofParameter(write.params.get("value", ""));
+            return EurekaFields.isEureka(target.instance())
+                    ? changeStatus(write, target, status -> status.overridden(value))
                     : update(
-                            asked,
-                            shown,
+                            write,
+                            target,
                             UpdateInstanceRequest.newBuilder()
-                                    .putMetadata(Fields.PREFIX + Fields.OVERRIDE, value.name())
-                                    .setDraining(value != Status.UP));
+                                    .putMetadata(EurekaFields.PREFIX + EurekaFields.OVERRIDE, value.name())
+                                    .setDraining(value != EurekaStatus.UP));
         });
     }
 
-    CompletableFuture<?> removeOverride(Asked asked) {
-        return modify(asked, shown -> {
-            String text = asked.params.get("value");
-            Status value = text == null ? null : Status.ofParameter(text);
-            return Fields.isEureka(shown.instance())
-                    ? changeStatus(asked, shown, status -> status.overrideRemoved(value))
+    CompletableFuture<?> removeOverride(WriteRequest write) {
+        return modify(write, target -> {
+            String text = write.params.get("value");
+            EurekaStatus value = text == null ? null : EurekaStatus.ofParameter(text);
+            return EurekaFields.isEureka(target.instance())
+                    ? changeStatus(write, target, status -> status.overrideRemoved(value))
                     : update(
-                            asked,
-                            shown,
+                            write,
+                            target,
                             UpdateInstanceRequest.newBuilder()
-                                    .addMetadataRemoved(Fields.PREFIX + Fields.OVERRIDE)
-                                    .setDraining(value != null && value != Status.UP));
+                                    .addMetadataRemoved(EurekaFields.PREFIX + EurekaFields.OVERRIDE)
+                                    .setDraining(value != null && value != EurekaStatus.UP));
         });
     }
 
     /** Like every write in Eureka, this renews the lease, even if the status stays the same. */
-    private CompletableFuture<?> changeStatus(Asked asked, Shown shown, UnaryOperator<StatusState> change) {
-        Long sent = dirtyTimestamp(asked);
-        Instance before = registered(shown);
+    private CompletableFuture<?> changeStatus(WriteRequest write, EurekaInstance target, UnaryOperator<StatusState> change) {
+        Long sent = dirtyTimestamp(write);
+        Instance before = registered(target);
         StatusState status = change.apply(StatusState.of(before));
         if (status.equals(StatusState.of(before))) {
-            return heartbeat(asked, shown);
+            return heartbeat(write, target);
         }
         Instance.Builder next = status.writeTo(before.toBuilder());
-        if (sent != null && sent > Fields.number(next, Fields.DIRTY, Long.MIN_VALUE)) {
-            Fields.set(next, Fields.DIRTY, sent);
-            Fields.set(next, Fields.DIRTY_BY_SERVER, null);
+        if (sent != null && sent > EurekaFields.number(next, EurekaFields.DIRTY, Long.MIN_VALUE)) {
+            EurekaFields.set(next, EurekaFields.DIRTY, sent);
+            EurekaFields.set(next, EurekaFields.DIRTY_BY_SERVER, null);
         }
-        return write(asked, next, Shown.MODIFIED, List.of(shown));
+        return write(write, next, EurekaInstance.MODIFIED, List.of(target));
     }
 
     /** Adds the query parameters to the metadata. Of a repeated name, the first value counts. */
-    CompletableFuture<?> addMetadata(Asked asked) {
-        return modify(asked, shown -> {
+    CompletableFuture<?> addMetadata(WriteRequest write) {
+        return modify(write, target -> {
             Map<String, String> entries = new HashMap<>();
-            asked.params.forEach((name, value) -> entries.putIfAbsent(name, value));
-            Instance.Builder next = registered(shown).toBuilder();
-            Fields.putMetadata(next, entries);
-            if (Fields.isEureka(next)) {
-                return write(asked, next, Shown.ADDED, List.of(shown));
+            write.params.forEach((name, value) -> entries.putIfAbsent(name, value));
+            Instance.Builder next = registered(target).toBuilder();
+            EurekaFields.putMetadata(next, entries);
+            if (EurekaFields.isEureka(next)) {
+                return write(write, next, EurekaInstance.ADDED, List.of(target));
             }
             for (String name : entries.keySet()) {
-                if (name.startsWith(Fields.PREFIX) || !next.containsMetadata(name)) {
-                    throw EurekaException.badRequest("metadata: \"" + Text.shown(name)
+                if (name.startsWith(EurekaFields.PREFIX) || !next.containsMetadata(name)) {
+                    throw EurekaException.badRequest("metadata: \"" + LenientFields.sanitize(name)
                             + "\" cannot be stored in an instance that was not registered through Eureka");
                 }
             }
-            return update(asked, shown, UpdateInstanceRequest.newBuilder().putAllMetadata(entries));
+            return update(write, target, UpdateInstanceRequest.newBuilder().putAllMetadata(entries));
         });
     }
 
     /** Changes an instance of another interface, which keeps its own checks and lease. */
-    private static CompletableFuture<?> update(Asked asked, Shown shown, UpdateInstanceRequest.Builder change) {
+    private static CompletableFuture<?> update(WriteRequest write, EurekaInstance target, UpdateInstanceRequest.Builder change) {
         return Calls.call(
-                asked.store,
+                write.store,
                 DiscoveryGrpc.getUpdateInstanceMethod(),
-                change.setRef(shown.ref()).build());
+                change.setRef(target.ref()).build());
     }
 
     /**
@@ -255,46 +255,46 @@ final class Changing {
      *
      * @param earlier the registrations of the same id, which this one replaces
      */
-    private CompletableFuture<?> write(Asked asked, Instance.Builder next, String action, List<Shown> earlier) {
+    private CompletableFuture<?> write(WriteRequest write, Instance.Builder next, String action, List<EurekaInstance> earlier) {
         long now = wallClockMillis.getAsLong();
-        Fields.set(next, Fields.ACTION, action);
-        Fields.set(next, Fields.UPDATED, now);
-        if (StatusState.of(next.build()).current() == Status.UP && Fields.number(next, Fields.SERVICE_UP, 0) == 0) {
-            Fields.set(next, Fields.SERVICE_UP, now);
+        EurekaFields.set(next, EurekaFields.ACTION, action);
+        EurekaFields.set(next, EurekaFields.UPDATED, now);
+        if (StatusState.of(next.build()).current() == EurekaStatus.UP && EurekaFields.number(next, EurekaFields.SERVICE_UP, 0) == 0) {
+            EurekaFields.set(next, EurekaFields.SERVICE_UP, now);
         }
         InstanceRef ref = Instances.ref(next.build());
         RegisterRequest.Builder request =
                 RegisterRequest.newBuilder().setInstance(next).setIfModRevision(expectedRevision(ref, earlier));
         earlier.stream()
-                .map(Shown::ref)
+                .map(EurekaInstance::ref)
                 .filter(other -> !other.equals(ref))
                 .limit(MAX_REPLACED)
                 .forEach(request::addReplaces);
-        return Calls.call(asked.store, DiscoveryGrpc.getRegisterMethod(), request.build());
+        return Calls.call(write.store, DiscoveryGrpc.getRegisterMethod(), request.build());
     }
 
     /** The revision of the instance that a registration continues: that with the same key, else the newest with the same id. */
-    private long expectedRevision(InstanceRef ref, List<Shown> earlier) {
-        for (Shown shown : earlier) {
-            if (shown.ref().equals(ref)) {
-                return shown.state().getModRevision();
+    private long expectedRevision(InstanceRef ref, List<EurekaInstance> earlier) {
+        for (EurekaInstance target : earlier) {
+            if (target.ref().equals(ref)) {
+                return target.state().getModRevision();
             }
         }
         KnownInstance occupant = applications.stored(ref);
-        if (occupant != null && !Fields.isEureka(occupant.registered())) {
+        if (occupant != null && !EurekaFields.isEureka(occupant.registered())) {
             return occupant.state().getModRevision();
         }
         return earlier.isEmpty() ? 0 : earlier.get(0).state().getModRevision();
     }
 
     /** If the instance has changed since it was read, the write that follows fails on its revision. */
-    private Instance registered(Shown shown) {
-        KnownInstance stored = applications.stored(shown.ref());
-        return stored == null ? shown.instance() : stored.registered();
+    private Instance registered(EurekaInstance target) {
+        KnownInstance stored = applications.stored(target.ref());
+        return stored == null ? target.instance() : stored.registered();
     }
 
-    private CompletableFuture<?> modify(Asked asked, Function<Shown, CompletableFuture<?>> change) {
-        return retrying(() -> change.apply(found(asked)), 1);
+    private CompletableFuture<?> modify(WriteRequest write, Function<EurekaInstance, CompletableFuture<?>> change) {
+        return retrying(() -> change.apply(found(write)), 1);
     }
 
     private CompletableFuture<Void> retrying(Supplier<CompletableFuture<?>> change, int attempt) {
@@ -310,21 +310,21 @@ final class Changing {
         return !(cause instanceof EurekaException) && GrpcErrors.fromGrpc(cause).code() == ErrorCode.VERSION_CONFLICT;
     }
 
-    private static Shown found(Asked asked) {
-        Shown shown = Applications.find(asked.services.get(), asked.id);
-        if (shown == null) {
+    private static EurekaInstance found(WriteRequest write) {
+        EurekaInstance target = Applications.find(write.services.get(), write.id);
+        if (target == null) {
             throw EurekaException.notFound();
         }
-        return shown;
+        return target;
     }
 
-    private static @Nullable Long dirtyTimestamp(Asked asked) {
-        String text = asked.params.get(Fields.DIRTY);
+    private static @Nullable Long dirtyTimestamp(WriteRequest write) {
+        String text = write.params.get(EurekaFields.DIRTY);
         try {
             return text == null ? null : Long.valueOf(text);
         } catch (NumberFormatException e) {
             throw EurekaException.badRequest(
-                    Fields.DIRTY + ": \"" + Text.shown(String.valueOf(text)) + "\" (expected: a number)");
+                    EurekaFields.DIRTY + ": \"" + LenientFields.sanitize(String.valueOf(text)) + "\" (expected: a number)");
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes Eureka registrations. Any input must be accepted, or rejected with a line that says why. */
-class FormsFuzzTest {
+class RegistrationFuzzTest {
     private static final String JSON = """
             {"instance":{"instanceId":"i","hostName":"h","app":"A","ipAddr":"10.0.0.1","status":"UP",
             "port":{"$":80,"@enabled":"true"},"dataCenterInfo":{"name":"MyOwn"},"leaseInfo":{"durationInSecs":9},
@@ -21,18 +21,18 @@ class FormsFuzzTest {
             </dataCenterInfo><metadata><a>b &amp; c</a><d__e_.0020f>g</d__e_.0020f></metadata></instance>""";
 
     @Test
-    void registrationsAreTakenOrRefused() {
-        assertThat(Registration.of(EurekaService.form(HttpData.ofUtf8(XML)), "a")
+    void registrationsAreAcceptedOrRejected() {
+        assertThat(EurekaRegistration.of(EurekaService.parseRegistration(HttpData.ofUtf8(XML)), "a")
                         .getMetadataMap())
                 .containsEntry("a", "b & c");
         Fuzz.damage(List.of(JSON, XML), text -> {
             try {
-                Instance taken = Registration.of(EurekaService.form(HttpData.ofUtf8(text)), "A");
+                Instance taken = EurekaRegistration.of(EurekaService.parseRegistration(HttpData.ofUtf8(text)), "A");
                 InstanceState state =
                         InstanceState.newBuilder().setInstance(taken).build();
-                String shown = EurekaService.bytes(new Shown(state, false).json("ADDED"), false)
+                String shown = EurekaService.bytes(new EurekaInstance(state, false).json("ADDED"), false)
                         .toStringUtf8();
-                assertThat(Xml.read(("<a>" + shown + "</a>").getBytes(java.nio.charset.StandardCharsets.UTF_8)))
+                assertThat(EurekaXml.read(("<a>" + shown + "</a>").getBytes(java.nio.charset.StandardCharsets.UTF_8)))
                         .isNotNull();
             } catch (EurekaException e) {
                 assertThat(e.status()).isEqualTo(400);

@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * @param isProtected whether the service is protected, which is Store's form of self-preservation
  */
-record Shown(InstanceState state, boolean isProtected) {
+record EurekaInstance(InstanceState state, boolean isProtected) {
     static final String ADDED = "ADDED";
     static final String MODIFIED = "MODIFIED";
     static final String DELETED = "DELETED";
@@ -36,7 +36,7 @@ record Shown(InstanceState state, boolean isProtected) {
     /** The id within the application. Other interfaces allow the same id on several nodes, so their ids include the node. */
     String id() {
         Instance instance = instance();
-        return Fields.isEureka(instance) ? instance.getId() : instance.getNode() + ":" + instance.getId();
+        return EurekaFields.isEureka(instance) ? instance.getId() : instance.getNode() + ":" + instance.getId();
     }
 
     InstanceRef ref() {
@@ -44,13 +44,13 @@ record Shown(InstanceState state, boolean isProtected) {
     }
 
     /** The status by Eureka's rules, except that an instance with an expired lease or a failed check is never {@code UP}. */
-    Status status() {
-        Status status = StatusState.of(instance()).shown();
-        if (status != Status.UP || state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL) {
+    EurekaStatus status() {
+        EurekaStatus status = StatusState.of(instance()).shown();
+        if (status != EurekaStatus.UP || state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL) {
             return status;
         }
         // Self-preservation: if nearly all leases expire, the network is the likelier cause.
-        return isProtected && onlyLeaseExpired() ? Status.UP : Status.DOWN;
+        return isProtected && onlyLeaseExpired() ? EurekaStatus.UP : EurekaStatus.DOWN;
     }
 
     private boolean onlyLeaseExpired() {
@@ -65,16 +65,16 @@ record Shown(InstanceState state, boolean isProtected) {
 
     /** Whether the name is in the comma-separated list of virtual addresses. For other interfaces, that is the service's name. */
     boolean hasVip(String name, boolean secure) {
-        if (!Fields.isEureka(instance())) {
+        if (!EurekaFields.isEureka(instance())) {
             return !secure && instance().getService().equalsIgnoreCase(name);
         }
-        return List.of(Fields.get(instance(), secure ? Fields.SECURE_VIP : Fields.VIP, "")
+        return List.of(EurekaFields.get(instance(), secure ? EurekaFields.SECURE_VIP : EurekaFields.VIP, "")
                         .split(",", -1))
                 .contains(name);
     }
 
     ObjectNode json() {
-        return json(MODIFIED.equals(Fields.get(instance(), Fields.ACTION)) ? MODIFIED : ADDED);
+        return json(MODIFIED.equals(EurekaFields.get(instance(), EurekaFields.ACTION)) ? MODIFIED : ADDED);
     }
 
     /**
@@ -85,37 +85,37 @@ record Shown(InstanceState state, boolean isProtected) {
     ObjectNode json(String action) {
         Instance instance = instance();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        String missingId = Fields.get(instance, Fields.INSTANCE_ID);
-        if (!Fields.ABSENT.equals(missingId)) {
+        String missingId = EurekaFields.get(instance, EurekaFields.INSTANCE_ID);
+        if (!EurekaFields.ABSENT.equals(missingId)) {
             json.put("instanceId", missingId == null ? id() : "");
         }
-        json.put("hostName", Fields.get(instance, Fields.HOST_NAME, instance.getAddress()))
+        json.put("hostName", EurekaFields.get(instance, EurekaFields.HOST_NAME, instance.getAddress()))
                 .put("app", application(instance.getService()))
                 .put("ipAddr", instance.getAddress());
-        putIfPresent(json, Fields.SID);
-        Status override = StatusState.of(instance).override();
+        putIfPresent(json, EurekaFields.SID);
+        EurekaStatus override = StatusState.of(instance).override();
         json.put("status", status().name())
-                .put("overriddenStatus", (override == null ? Status.UNKNOWN : override).name());
+                .put("overriddenStatus", (override == null ? EurekaStatus.UNKNOWN : override).name());
         putPort(json, "port", false);
         putPort(json, "securePort", true);
-        json.put(Fields.COUNTRY, (int) Fields.number(instance, Fields.COUNTRY, 1));
+        json.put(EurekaFields.COUNTRY, (int) EurekaFields.number(instance, EurekaFields.COUNTRY, 1));
         putDataCenter(json);
         long changed = Math.max(
-                Fields.number(instance, Fields.UPDATED, 0), Math.max(state.getSinceMs(), state.getRegisteredAtMs()));
+                EurekaFields.number(instance, EurekaFields.UPDATED, 0), Math.max(state.getSinceMs(), state.getRegisteredAtMs()));
         putLease(json, changed, action.equals(DELETED));
-        putMetadata(json, Fields.metadata(instance));
-        Fields.VERBATIM.forEach(field -> putIfPresent(json, field));
-        if (!Fields.isEureka(instance)) {
-            json.put(Fields.VIP, instance.getService());
+        putMetadata(json, EurekaFields.metadata(instance));
+        EurekaFields.VERBATIM.forEach(field -> putIfPresent(json, field));
+        if (!EurekaFields.isEureka(instance)) {
+            json.put(EurekaFields.VIP, instance.getService());
         }
         return json.put("isCoordinatingDiscoveryServer", "false")
-                .put(Fields.UPDATED, Long.toString(changed))
-                .put(Fields.DIRTY, Long.toString(Fields.number(instance, Fields.DIRTY, changed)))
-                .put(Fields.ACTION, action);
+                .put(EurekaFields.UPDATED, Long.toString(changed))
+                .put(EurekaFields.DIRTY, Long.toString(EurekaFields.number(instance, EurekaFields.DIRTY, changed)))
+                .put(EurekaFields.ACTION, action);
     }
 
     private void putIfPresent(ObjectNode json, String field) {
-        String value = Fields.get(instance(), field);
+        String value = EurekaFields.get(instance(), field);
         if (value != null) {
             json.put(field, value);
         }
@@ -124,42 +124,42 @@ record Shown(InstanceState state, boolean isProtected) {
     private void putPort(ObjectNode json, String field, boolean secure) {
         int number = 0;
         for (Port port : instance().getPortsList()) {
-            boolean isSecure = port.getProtocol().equals(Registration.SECURE)
-                    || port.getName().equals(Registration.SECURE);
+            boolean isSecure = port.getProtocol().equals(EurekaRegistration.SECURE)
+                    || port.getName().equals(EurekaRegistration.SECURE);
             if (number == 0 && isSecure == secure) {
                 number = port.getNumber();
             }
         }
-        String enabled = Fields.get(instance(), field + Fields.ENABLED);
+        String enabled = EurekaFields.get(instance(), field + EurekaFields.ENABLED);
         json.putObject(field)
-                .put("$", (int) Fields.number(instance(), field, number))
+                .put("$", (int) EurekaFields.number(instance(), field, number))
                 .put("@enabled", Boolean.toString(enabled == null ? number != 0 : Boolean.parseBoolean(enabled)));
     }
 
     private void putDataCenter(ObjectNode json) {
-        String name = Fields.get(instance(), Fields.DATACENTER, "");
+        String name = EurekaFields.get(instance(), EurekaFields.DATACENTER, "");
         ObjectNode dataCenter = json.putObject("dataCenterInfo");
-        if (name.equals(Registration.AMAZON)) {
+        if (name.equals(EurekaRegistration.AMAZON)) {
             ObjectNode metadata = dataCenter
-                    .put("@class", Registration.AMAZON_CLASS)
+                    .put("@class", EurekaRegistration.AMAZON_CLASS)
                     .put("name", name)
                     .putObject("metadata");
-            Fields.amazonMetadata(instance()).forEach(metadata::put);
+            EurekaFields.amazonMetadata(instance()).forEach(metadata::put);
         } else {
             dataCenter
                     .put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo")
-                    .put("name", Registration.DATACENTERS.contains(name) ? name : "MyOwn");
+                    .put("name", EurekaRegistration.DATACENTERS.contains(name) ? name : "MyOwn");
         }
     }
 
     private void putLease(ObjectNode json, long changed, boolean deleted) {
         json.putObject("leaseInfo")
-                .put(Fields.RENEWAL, (int) Fields.number(instance(), Fields.RENEWAL, Registration.RENEWAL_SECONDS))
+                .put(EurekaFields.RENEWAL, (int) EurekaFields.number(instance(), EurekaFields.RENEWAL, EurekaRegistration.RENEWAL_SECONDS))
                 .put("durationInSecs", instance().getTtlMs() / 1_000)
                 .put("registrationTimestamp", state.getRegisteredAtMs())
                 .put("lastRenewalTimestamp", changed)
                 .put("evictionTimestamp", deleted ? changed : 0)
-                .put(Fields.SERVICE_UP, Fields.number(instance(), Fields.SERVICE_UP, state.getRegisteredAtMs()));
+                .put(EurekaFields.SERVICE_UP, EurekaFields.number(instance(), EurekaFields.SERVICE_UP, state.getRegisteredAtMs()));
     }
 
     private static void putMetadata(ObjectNode json, Map<String, String> entries) {

@@ -14,16 +14,16 @@ import java.util.Locale;
 
 /**
  * Parses a registration in JSON or XML into one tree. Eureka's two decoders differ in small ways, and this class applies those
- * differences, so that {@link Registration} need not know the format.
+ * differences, so that {@link EurekaRegistration} need not know the format.
  */
-final class Forms {
+final class RegistrationParser {
     /** Keeps the digits of a number in metadata, such as the version {@code 1.10}. */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
-    private Forms() {}
+    private RegistrationParser() {}
 
     /** Parses a body. Its first character decides the format. */
     static JsonNode read(byte[] body) {
@@ -39,15 +39,15 @@ final class Forms {
     }
 
     private static JsonNode xml(byte[] body) {
-        JsonNode tree = Xml.read(body);
+        JsonNode tree = EurekaXml.read(body);
         if (tree.path("instance") instanceof ObjectNode form) {
             List.of("status", "overriddenStatus", "overriddenstatus").forEach(field -> toUpperCase(form, field));
             if (form.path("port") instanceof ObjectNode port) {
                 port.put("@enabled", !port.path("@enabled").asText().equals("false"));
             }
             if (form.path("dataCenterInfo") instanceof ObjectNode dataCenter
-                    && dataCenter.path("name").asText().equalsIgnoreCase(Registration.AMAZON)) {
-                dataCenter.put("name", Registration.AMAZON);
+                    && dataCenter.path("name").asText().equalsIgnoreCase(EurekaRegistration.AMAZON)) {
+                dataCenter.put("name", EurekaRegistration.AMAZON);
             }
         }
         return tree;
@@ -58,12 +58,12 @@ final class Forms {
         if (tree.path("instance") instanceof ObjectNode form) {
             toUpperCase(form, "appGroupName");
             if (form.path("dataCenterInfo") instanceof ObjectNode dataCenter
-                    && dataCenter.path("@class").asText().equals(Registration.AMAZON_CLASS)) {
-                dataCenter.put("name", Registration.AMAZON);
+                    && dataCenter.path("@class").asText().equals(EurekaRegistration.AMAZON_CLASS)) {
+                dataCenter.put("name", EurekaRegistration.AMAZON);
             }
             // Early Spring Cloud clients put their id into the metadata.
             String id = form.path("metadata").path("instanceId").asText();
-            String host = Text.of(form, "hostName");
+            String host = LenientFields.of(form, "hostName");
             if (!form.hasNonNull("instanceId") && !id.isBlank()) {
                 form.put("instanceId", id.startsWith(host) ? id : host + ":" + id);
             }
@@ -85,7 +85,7 @@ final class Forms {
 
     private static void toUpperCase(ObjectNode form, String field) {
         if (form.hasNonNull(field)) {
-            form.put(field, Text.of(form, field).toUpperCase(Locale.ROOT));
+            form.put(field, LenientFields.of(form, field).toUpperCase(Locale.ROOT));
         }
     }
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Translates a Eureka registration into an instance, as if it were the first. {@link Changing} merges it with an earlier one. */
-final class Registration {
+/** Translates a Eureka registration into an instance, as if it were the first. {@link EurekaWrites} merges it with an earlier one. */
+final class EurekaRegistration {
     static final String PLAIN = "http";
     static final String SECURE = "https";
     static final String AMAZON = "Amazon";
@@ -28,7 +28,7 @@ final class Registration {
     private static final int DEFAULT_SECURE_PORT = 7002;
     private static final int MAX_PORT = 65_535;
 
-    private Registration() {}
+    private EurekaRegistration() {}
 
     /** The service of an application: its name in lower case, as Spring applications are usually named. */
     static String service(String application) {
@@ -38,7 +38,7 @@ final class Registration {
     /**
      * Reads a registration. The messages for missing fields are Eureka's.
      *
-     * @param body as {@link Forms} returns it
+     * @param body as {@link RegistrationParser} returns it
      * @param application the name in the path
      */
     static Instance of(JsonNode body, String application) {
@@ -49,23 +49,23 @@ final class Registration {
         String id = id(form);
         String host = required(form, "hostName", "Missing hostname");
         String address = required(form, "ipAddr", "Missing ip address");
-        String name = Shown.application(required(form, "app", "Missing appName"));
-        if (!name.equals(Shown.application(application))) {
+        String name = EurekaInstance.application(required(form, "app", "Missing appName"));
+        if (!name.equals(EurekaInstance.application(application))) {
             throw EurekaException.badRequest("Mismatched appName, expecting "
-                    + Text.shown(Shown.application(application)) + " but was " + Text.shown(name));
+                    + LenientFields.sanitize(EurekaInstance.application(application)) + " but was " + LenientFields.sanitize(name));
         }
         Instance.Builder instance = Instance.newBuilder()
                 .setService(service(name))
                 .setNode(host)
                 .setId(id)
                 .setAddress(address);
-        if (Text.of(form, "instanceId").isEmpty()) {
-            Fields.set(instance, Fields.INSTANCE_ID, form.hasNonNull("instanceId") ? "empty" : Fields.ABSENT);
+        if (LenientFields.of(form, "instanceId").isEmpty()) {
+            EurekaFields.set(instance, EurekaFields.INSTANCE_ID, form.hasNonNull("instanceId") ? "empty" : EurekaFields.ABSENT);
         }
-        Fields.set(instance, Fields.HOST_NAME, host);
+        EurekaFields.set(instance, EurekaFields.HOST_NAME, host);
         addPort(instance, form, "port", false);
         addPort(instance, form, "securePort", true);
-        Fields.putMetadata(instance, metadata(form));
+        EurekaFields.putMetadata(instance, metadata(form));
         addDataCenter(instance, form.path("dataCenterInfo"));
         addLease(instance, form.path("leaseInfo"));
         addOtherFields(instance, form);
@@ -74,26 +74,26 @@ final class Registration {
 
     /** The {@code instanceId}, else the id that Amazon gave to the machine, else the host name. */
     private static String id(JsonNode form) {
-        String id = Text.of(form, "instanceId");
+        String id = LenientFields.of(form, "instanceId");
         JsonNode dataCenter = form.path("dataCenterInfo");
-        if (id.isEmpty() && Text.of(dataCenter, "name").equals(AMAZON)) {
-            id = Text.of(dataCenter.path("metadata"), AMAZON_ID);
+        if (id.isEmpty() && LenientFields.of(dataCenter, "name").equals(AMAZON)) {
+            id = LenientFields.of(dataCenter.path("metadata"), AMAZON_ID);
         }
         return id.isEmpty() ? required(form, "hostName", "Missing instanceId") : id;
     }
 
     private static StatusState status(JsonNode form) {
-        Status reported = form.hasNonNull("status") ? Status.of(Text.of(form, "status")) : Status.UP;
-        Status override = Status.UNKNOWN;
+        EurekaStatus reported = form.hasNonNull("status") ? EurekaStatus.of(LenientFields.of(form, "status")) : EurekaStatus.UP;
+        EurekaStatus override = EurekaStatus.UNKNOWN;
         for (Map.Entry<String, JsonNode> field : form.properties()) {
             // Clients send either spelling, or both. The later one counts.
             boolean named =
                     field.getKey().equals("overriddenStatus") || field.getKey().equals("overriddenstatus");
             if (named && !field.getValue().isNull()) {
-                override = Status.of(Text.of(form, field.getKey()));
+                override = EurekaStatus.of(LenientFields.of(form, field.getKey()));
             }
         }
-        return StatusState.first(reported, override == Status.UNKNOWN ? null : override);
+        return StatusState.first(reported, override == EurekaStatus.UNKNOWN ? null : override);
     }
 
     /** Eureka's clients see its default numbers too. Other interfaces see only enabled ports that the client named. */
@@ -101,10 +101,10 @@ final class Registration {
         JsonNode port = form.path(field);
         JsonNode flag = port.path("@enabled");
         boolean enabled = flag.isMissingNode() ? !secure : flag.asBoolean();
-        long number = port.isObject() && !port.has("$") ? 0 : Text.number(form, field, 0);
+        long number = port.isObject() && !port.has("$") ? 0 : LenientFields.number(form, field, 0);
         boolean named = port.isObject() ? port.has("$") : form.hasNonNull(field);
-        Fields.set(instance, field, named ? number : secure ? DEFAULT_SECURE_PORT : DEFAULT_PORT);
-        Fields.set(instance, field + Fields.ENABLED, Boolean.toString(enabled));
+        EurekaFields.set(instance, field, named ? number : secure ? DEFAULT_SECURE_PORT : DEFAULT_PORT);
+        EurekaFields.set(instance, field + EurekaFields.ENABLED, Boolean.toString(enabled));
         if (enabled && number > MAX_PORT) {
             throw EurekaException.badRequest(field + ": " + number + " (expected: at most " + MAX_PORT + ")");
         }
@@ -122,41 +122,41 @@ final class Registration {
         String name = required(dataCenter, "name", "Missing dataCenterInfo Name");
         if (!DATACENTERS.contains(name)) {
             throw EurekaException.badRequest(
-                    "dataCenterInfo.name: \"" + Text.shown(name) + "\" (expected: MyOwn, Amazon or Netflix)");
+                    "dataCenterInfo.name: \"" + LenientFields.sanitize(name) + "\" (expected: MyOwn, Amazon or Netflix)");
         }
-        Fields.set(instance, Fields.DATACENTER, name);
+        EurekaFields.set(instance, EurekaFields.DATACENTER, name);
         if (name.equals(AMAZON)) {
             Map<String, String> metadata = metadata(dataCenter);
             metadata.putIfAbsent(AMAZON_ID, instance.getId());
-            Fields.setAmazonMetadata(instance, metadata);
+            EurekaFields.setAmazonMetadata(instance, metadata);
         }
     }
 
     private static void addLease(Instance.Builder instance, JsonNode lease) {
-        long seconds = Text.number(lease, "durationInSecs", 0);
+        long seconds = LenientFields.number(lease, "durationInSecs", 0);
         if (seconds > Limits.LEASE_TTL_MAX.toSeconds()) {
             throw EurekaException.badRequest("leaseInfo.durationInSecs: " + seconds + " (expected: at most "
                     + Limits.LEASE_TTL_MAX.toSeconds() + ")");
         }
         instance.setTtlMs(
                 Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS).toMillis());
-        long renewal = Text.number(lease, Fields.RENEWAL, 0);
-        Fields.set(instance, Fields.RENEWAL, renewal > 0 ? Long.toString(renewal) : null);
+        long renewal = LenientFields.number(lease, EurekaFields.RENEWAL, 0);
+        EurekaFields.set(instance, EurekaFields.RENEWAL, renewal > 0 ? Long.toString(renewal) : null);
     }
 
     private static void addOtherFields(Instance.Builder instance, JsonNode form) {
-        for (String field : Fields.VERBATIM) {
-            Fields.set(instance, field, form.hasNonNull(field) ? Text.of(form, field) : null);
+        for (String field : EurekaFields.VERBATIM) {
+            EurekaFields.set(instance, field, form.hasNonNull(field) ? LenientFields.of(form, field) : null);
         }
-        String sid = Text.of(form, Fields.SID);
-        if (form.hasNonNull(Fields.SID) && !sid.equals("na") && !sid.equals("unknown")) {
-            Fields.set(instance, Fields.SID, sid);
+        String sid = LenientFields.of(form, EurekaFields.SID);
+        if (form.hasNonNull(EurekaFields.SID) && !sid.equals("na") && !sid.equals("unknown")) {
+            EurekaFields.set(instance, EurekaFields.SID, sid);
         }
-        if (form.hasNonNull(Fields.COUNTRY)) {
-            Fields.set(instance, Fields.COUNTRY, Text.number(form, Fields.COUNTRY, 0));
+        if (form.hasNonNull(EurekaFields.COUNTRY)) {
+            EurekaFields.set(instance, EurekaFields.COUNTRY, LenientFields.number(form, EurekaFields.COUNTRY, 0));
         }
-        if (form.hasNonNull(Fields.DIRTY)) {
-            Fields.set(instance, Fields.DIRTY, Text.timestamp(form, Fields.DIRTY));
+        if (form.hasNonNull(EurekaFields.DIRTY)) {
+            EurekaFields.set(instance, EurekaFields.DIRTY, LenientFields.timestamp(form, EurekaFields.DIRTY));
         }
     }
 
@@ -165,14 +165,14 @@ final class Registration {
         JsonNode map = parent.path("metadata");
         Map<String, String> entries = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : map.properties()) {
-            entries.put(entry.getKey(), entry.getValue().isNull() ? "null" : Text.of(map, entry.getKey()));
+            entries.put(entry.getKey(), entry.getValue().isNull() ? "null" : LenientFields.of(map, entry.getKey()));
         }
         entries.remove("@class");
         return entries;
     }
 
     private static String required(JsonNode form, String field, String missing) {
-        String text = Text.of(form, field);
+        String text = LenientFields.of(form, field);
         if (text.isEmpty()) {
             throw EurekaException.badRequest(missing);
         }

@@ -4,7 +4,7 @@ import dev.store.api.v1.HealthStatus;
 import org.jspecify.annotations.Nullable;
 
 /** The status of an instance in Eureka. */
-enum Status {
+enum EurekaStatus {
     UP,
     DOWN,
     STARTING,
@@ -12,23 +12,23 @@ enum Status {
     UNKNOWN;
 
     /** The status in a registration. Eureka reads any other word as {@link #UNKNOWN}. */
-    static Status of(String text) {
-        Status status = named(text);
+    static EurekaStatus of(String text) {
+        EurekaStatus status = named(text);
         return status == null ? UNKNOWN : status;
     }
 
     /** The status in the query parameter {@code value}, which must be exact. */
-    static Status ofParameter(String text) {
-        Status status = named(text);
+    static EurekaStatus ofParameter(String text) {
+        EurekaStatus status = named(text);
         if (status == null) {
             throw EurekaException.badRequest(
-                    "value: \"" + Text.shown(text) + "\" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)");
+                    "value: \"" + LenientFields.sanitize(text) + "\" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)");
         }
         return status;
     }
 
-    private static @Nullable Status named(String text) {
-        for (Status status : values()) {
+    private static @Nullable EurekaStatus named(String text) {
+        for (EurekaStatus status : values()) {
             if (status.name().equals(text)) {
                 return status;
             }

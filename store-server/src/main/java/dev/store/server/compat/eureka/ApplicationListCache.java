@@ -7,15 +7,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A cache of an encoded list of applications, which all clients share until the list changes. */
-final class WholeList {
+final class ApplicationListCache {
     private final LongSupplier version;
     private final Supplier<ObjectNode> list;
-    private @Nullable Written json;
-    private @Nullable Written xml;
+    private @Nullable Encoded json;
+    private @Nullable Encoded xml;
 
-    private record Written(long version, HttpData bytes) {}
+    private record Encoded(long version, HttpData bytes) {}
 
-    WholeList(LongSupplier version, Supplier<ObjectNode> list) {
+    ApplicationListCache(LongSupplier version, Supplier<ObjectNode> list) {
         this.version = version;
         this.list = list;
     }
@@ -23,9 +23,9 @@ final class WholeList {
     synchronized HttpData bytes(boolean asJson) {
         // The version is read first, so that a change during serialization invalidates the result.
         long now = version.getAsLong();
-        Written known = asJson ? json : xml;
+        Encoded known = asJson ? json : xml;
         if (known == null || known.version != now) {
-            known = new Written(now, EurekaService.bytes(list.get(), asJson));
+            known = new Encoded(now, EurekaService.bytes(list.get(), asJson));
             if (asJson) {
                 json = known;
             } else {
