@@ -21,12 +21,12 @@ final class ConfigLoader {
     static final int MAX_IMPORTS = 100;
     private static final int MAX_DIRECTIVE_CHARACTERS = 100_000;
 
-    private final Entries entries;
+    private final SpringEntrySource entries;
     private final ConfigRequest request;
     private final ImportNode.Children root;
     private final Set<ConfigKey> loaded = new HashSet<>();
-    private final List<Document> unconditional = new ArrayList<>();
-    private final Placeholders placeholders = new Placeholders(this::lookUp, MAX_DIRECTIVE_CHARACTERS);
+    private final List<SpringDocument> unconditional = new ArrayList<>();
+    private final SpringPlaceholders placeholders = new SpringPlaceholders(this::lookUp, MAX_DIRECTIVE_CHARACTERS);
     private int documentCount;
     private int importCount;
 
@@ -35,22 +35,22 @@ final class ConfigLoader {
     private @Nullable List<String> profiles;
 
     /** The document whose directives are being read. */
-    private @Nullable Document current;
+    private @Nullable SpringDocument current;
 
     private record Found(ConfigEntry entry, boolean profileSpecific) {}
 
-    private ConfigLoader(Entries entries, ConfigRequest request, String group) {
+    private ConfigLoader(SpringEntrySource entries, ConfigRequest request, String group) {
         this.entries = entries;
         this.request = request;
         this.root = new ImportNode.Children(List.of(ImportLocation.root(group)));
     }
 
     /** Returns the active documents by falling precedence. */
-    static List<Document> load(Entries entries, ConfigRequest request, String group, CloudPlatform detected) {
+    static List<SpringDocument> load(SpringEntrySource entries, ConfigRequest request, String group, CloudPlatform detected) {
         return new ConfigLoader(entries, request, group).load(detected);
     }
 
-    private List<Document> load(CloudPlatform detected) {
+    private List<SpringDocument> load(CloudPlatform detected) {
         loadBeforeProfiles();
         CloudPlatform active = enforcedPlatform(detected);
         platform = active;
@@ -163,7 +163,7 @@ final class ConfigLoader {
     }
 
     private void addNodes(Found found, List<ImportNode> nodes) {
-        List<Document> documents = entries.documents(found.entry());
+        List<SpringDocument> documents = entries.documents(found.entry());
         documentCount += documents.size();
         if (documentCount > MAX_DOCUMENTS) {
             throw SpringErrors.invalidConfiguration(
@@ -171,7 +171,7 @@ final class ConfigLoader {
                             + MAX_DOCUMENTS + " documents; use fewer");
         }
         for (int i = documents.size() - 1; i >= 0; i--) {
-            Document document = documents.get(i);
+            SpringDocument document = documents.get(i);
             current = document;
             ImportNode node = new ImportNode(document, found.profileSpecific(), placeholders::resolve);
             current = null;

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
  * A parsed path below {@code /spring/}. The application, profile and label are comma-separated lists, as the client sent them.
  *
  * @param label empty for the default label
- * @param file the name of the plain file for {@link Form#PLAIN_FILE}, and otherwise empty
+ * @param file the name of the plain file for {@link ResponseFormat#PLAIN_FILE}, and otherwise empty
  */
-record ConfigRequest(String application, String profile, String label, Form form, String file) {
+record ConfigRequest(String application, String profile, String label, ResponseFormat form, String file) {
     /** The form of the response. */
-    enum Form {
+    enum ResponseFormat {
         /** The list of property sources, which the Spring Cloud Config client reads. */
         SOURCES,
         PROPERTIES(".properties"),
@@ -25,7 +25,7 @@ record ConfigRequest(String application, String profile, String label, Form form
         @SuppressWarnings("ImmutableEnumChecker")
         private final List<String> extensions;
 
-        Form(String... extensions) {
+        ResponseFormat(String... extensions) {
             this.extensions = List.of(extensions);
         }
     }
@@ -58,15 +58,15 @@ record ConfigRequest(String application, String profile, String label, Form form
             throw unknown(path);
         }
         if (parts.size() == fileStart) {
-            return of(parts.get(0), parts.get(1), label, Form.SOURCES, "");
+            return of(parts.get(0), parts.get(1), label, ResponseFormat.SOURCES, "");
         }
         String file = String.join("/", parts.subList(fileStart, parts.size()));
-        return of(parts.get(0), parts.get(1), label, Form.PLAIN_FILE, file);
+        return of(parts.get(0), parts.get(1), label, ResponseFormat.PLAIN_FILE, file);
     }
 
     private static ConfigRequest parseShort(String path, List<String> parts) {
         String last = parts.get(parts.size() - 1);
-        for (Form form : Form.values()) {
+        for (ResponseFormat form : ResponseFormat.values()) {
             if (form.extensions.stream().anyMatch(last::endsWith)) {
                 String name = last.substring(0, last.lastIndexOf('.'));
                 int dash = name.lastIndexOf('-');
@@ -80,10 +80,10 @@ record ConfigRequest(String application, String profile, String label, Form form
         if (parts.size() < 2 || parts.get(0).isEmpty() || last.isEmpty()) {
             throw unknown(path);
         }
-        return of(parts.get(0), last, "", Form.SOURCES, "");
+        return of(parts.get(0), last, "", ResponseFormat.SOURCES, "");
     }
 
-    private static ConfigRequest of(String application, String profile, String label, Form form, String file) {
+    private static ConfigRequest of(String application, String profile, String label, ResponseFormat form, String file) {
         ConfigRequest request = new ConfigRequest(
                 unescape("application", application),
                 unescape("profile", profile),

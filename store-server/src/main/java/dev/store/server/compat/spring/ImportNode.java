@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A document in the tree of imports. Imported documents take precedence over the document that imports them. */
 final class ImportNode {
-    private final Document document;
+    private final SpringDocument document;
     private final boolean profileSpecific;
     private final List<String> onProfile;
     private final @Nullable CloudPlatform onPlatform;
@@ -61,7 +61,7 @@ final class ImportNode {
      * @param profileSpecific whether the document comes from an entry with a profile in its name
      * @param resolver replaces the placeholders in conditions and imports
      */
-    ImportNode(Document document, boolean profileSpecific, UnaryOperator<String> resolver) {
+    ImportNode(SpringDocument document, boolean profileSpecific, UnaryOperator<String> resolver) {
         Directives directives = document.directives();
         this.document = document;
         this.profileSpecific = profileSpecific;
@@ -82,7 +82,7 @@ final class ImportNode {
                 .toList());
     }
 
-    Document document() {
+    SpringDocument document() {
         return document;
     }
 

@@ -17,24 +17,24 @@ final class MergedFiles {
     private MergedFiles() {}
 
     /** Returns the properties as nested maps and lists. */
-    static Map<String, Object> tree(List<Document> documents, boolean resolve) {
+    static Map<String, Object> tree(List<SpringDocument> documents, boolean resolve) {
         Map<String, Object> merged = MergedProperties.of(documents);
         if (resolve) {
-            Placeholders placeholders = MergedProperties.placeholders(documents);
+            SpringPlaceholders placeholders = MergedProperties.placeholders(documents);
             merged.replaceAll(
                     (name, value) -> value instanceof String text ? placeholders.resolveTreeValue(text) : value);
         }
         return PropertyTree.of(merged);
     }
 
-    static String yaml(List<Document> documents, boolean resolve) {
+    static String yaml(List<SpringDocument> documents, boolean resolve) {
         Map<String, Object> tree = tree(documents, resolve);
         // A file that is a list or a scalar is returned as such.
         return new Dump(YAML).dumpToString(tree.size() == 1 ? tree.getOrDefault("document", tree) : tree);
     }
 
-    static String properties(List<Document> documents, boolean resolve) {
-        Placeholders placeholders = MergedProperties.placeholders(documents);
+    static String properties(List<SpringDocument> documents, boolean resolve) {
+        SpringPlaceholders placeholders = MergedProperties.placeholders(documents);
         StringBuilder text = new StringBuilder();
         MergedProperties.of(documents).forEach((name, value) -> {
             escape(text, resolve ? placeholders.resolve(name) : name, true);

@@ -19,7 +19,7 @@ final class MergedProperties {
      *
      * @param documents by falling precedence
      */
-    static Map<String, Object> of(List<Document> documents) {
+    static Map<String, Object> of(List<SpringDocument> documents) {
         Map<String, Object> merged = new LinkedHashMap<>();
         Map<String, Map<String, Object>> lists = new LinkedHashMap<>();
         for (int i = documents.size() - 1; i >= 0; i--) {
@@ -39,10 +39,10 @@ final class MergedProperties {
     }
 
     /** Returns a resolver for placeholders that refer to these documents. */
-    static Placeholders placeholders(List<Document> documents) {
+    static SpringPlaceholders placeholders(List<SpringDocument> documents) {
         Map<String, Property> all = new HashMap<>();
         documents.forEach(document -> document.properties().forEach(all::putIfAbsent));
-        return new Placeholders(name -> text(name, all.get(name)), 4L * Limits.CONFIG_TREE_BYTES);
+        return new SpringPlaceholders(name -> text(name, all.get(name)), 4L * Limits.CONFIG_TREE_BYTES);
     }
 
     private static @Nullable String text(String name, @Nullable Property property) {

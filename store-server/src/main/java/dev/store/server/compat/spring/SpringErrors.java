@@ -13,35 +13,35 @@ final class SpringErrors {
     private SpringErrors() {}
 
     /** A request that the adapter refuses. */
-    static final class Refusal extends RuntimeException {
+    static final class RequestException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final int status;
         private final Status.Code code;
 
-        private Refusal(int status, Status.Code code, String message) {
+        private RequestException(int status, Status.Code code, String message) {
             super(message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARACTERS)), null, false, false);
             this.status = status;
             this.code = code;
         }
     }
 
-    static Refusal badRequest(String message) {
-        return new Refusal(400, Status.Code.INVALID_ARGUMENT, message);
+    static RequestException badRequest(String message) {
+        return new RequestException(400, Status.Code.INVALID_ARGUMENT, message);
     }
 
-    static Refusal notFound(String message) {
-        return new Refusal(404, Status.Code.NOT_FOUND, message);
+    static RequestException notFound(String message) {
+        return new RequestException(404, Status.Code.NOT_FOUND, message);
     }
 
     /** The entries do not form a valid configuration. */
-    static Refusal invalidConfiguration(String message) {
-        return new Refusal(500, Status.Code.FAILED_PRECONDITION, message);
+    static RequestException invalidConfiguration(String message) {
+        return new RequestException(500, Status.Code.FAILED_PRECONDITION, message);
     }
 
     static HttpResponse response(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
-        return cause instanceof Refusal refusal
+        return cause instanceof RequestException refusal
                 ? HttpErrors.answer(
                         HttpStatus.valueOf(refusal.status), refusal.code, String.valueOf(cause.getMessage()))
                 : HttpErrors.answer(GrpcErrors.toGrpc(cause).getStatus());

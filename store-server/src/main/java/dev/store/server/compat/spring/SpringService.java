@@ -27,7 +27,7 @@ final class SpringService implements WholeAnswers {
     private static final String TOKEN = "x-config-token";
 
     private static final List<MediaType> OFFERED =
-            List.of(MediaType.JSON, Responses.V2, MediaType.PLAIN_TEXT_UTF_8, MediaType.OCTET_STREAM);
+            List.of(MediaType.JSON, SpringResponses.V2, MediaType.PLAIN_TEXT_UTF_8, MediaType.OCTET_STREAM);
 
     private final Calls store;
     private final CloudPlatform platform;
@@ -66,11 +66,11 @@ final class SpringService implements WholeAnswers {
         }
         EntryReader reader =
                 new EntryReader(store.by(context), headers.get("x-store-namespace", ""), instance(headers));
-        boolean resolve = request.form() == ConfigRequest.Form.SOURCES || resolvePlaceholders(context);
+        boolean resolve = request.form() == ConfigRequest.ResponseFormat.SOURCES || resolvePlaceholders(context);
         MediaType accepted = accepted(headers);
         return groups(reader, request)
-                .thenApply(groups -> new Responses(request, groups, platform, accepted, resolve))
-                .thenCompose(responses -> LargeBodies.gather(context, () -> new Snapshot(
+                .thenApply(groups -> new SpringResponses(request, groups, platform, accepted, resolve))
+                .thenCompose(responses -> LargeBodies.gather(context, () -> new SpringEntrySnapshot(
                                 reader, bytes -> LargeBodies.need(context, bytes), context.blockingTaskExecutor())
                         .compute(responses::compute)))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * real server.
  */
 class ConfigLoaderTest {
-    private static List<Document> load(String name, String content, String profiles) {
+    private static List<SpringDocument> load(String name, String content, String profiles) {
         return new FakeEntries(Map.of(name, content)).load(profiles, CloudPlatform.NONE);
     }
 
@@ -69,13 +69,13 @@ class ConfigLoaderTest {
             """)
     void invalidConfigurationIsRefusedWithItsCause(String name, String content, String message) {
         assertThatThrownBy(() -> load(name, content, "prod"))
-                .isInstanceOf(SpringErrors.Refusal.class)
+                .isInstanceOf(SpringErrors.RequestException.class)
                 .hasMessageContaining(message);
     }
 
     @Test
     void scalarsHaveTheTypesOfYaml11() {
-        List<Document> documents = load("app.yml", "a: [0644, yes, off, 1_000, 12:30, 0.75, '0644', 'no', 08, ~]", "x");
+        List<SpringDocument> documents = load("app.yml", "a: [0644, yes, off, 1_000, 12:30, 0.75, '0644', 'no', 08, ~]", "x");
 
         assertThat(MergedFiles.yaml(documents, true).replace("\n- ", " "))
                 .isEqualTo("a: 420 true false 1000 750 0.75 '0644' 'no' '08' ''\n");

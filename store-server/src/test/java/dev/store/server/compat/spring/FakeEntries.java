@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Configuration entries in memory, by name. Their type follows from the extension. */
-record FakeEntries(Map<String, String> files) implements Entries {
+record FakeEntries(Map<String, String> files) implements SpringEntrySource {
     /** Loads the application {@code app}. */
-    List<Document> load(String profiles, CloudPlatform platform) {
+    List<SpringDocument> load(String profiles, CloudPlatform platform) {
         return ConfigLoader.load(this, ConfigRequest.parse("app/" + profiles, false), "g", platform);
     }
 
@@ -35,7 +35,7 @@ record FakeEntries(Map<String, String> files) implements Entries {
     }
 
     @Override
-    public List<Document> documents(ConfigEntry entry) {
-        return Document.parse(entry);
+    public List<SpringDocument> documents(ConfigEntry entry) {
+        return SpringDocument.parse(entry);
     }
 }

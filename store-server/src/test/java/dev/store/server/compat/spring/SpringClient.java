@@ -29,7 +29,7 @@ final class SpringClient {
         this.node = node;
     }
 
-    record Answer(int status, String body) {
+    record Response(int status, String body) {
         JsonNode json() {
             try {
                 return JSON.readTree(body);
@@ -49,7 +49,7 @@ final class SpringClient {
     }
 
     /** Sends a GET request. Headers are given as alternating names and values. */
-    Answer get(String path, String... headers) {
+    Response get(String path, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + node.server().clientPort() + "/spring/" + path));
         if (headers.length > 0) {
@@ -57,7 +57,7 @@ final class SpringClient {
         }
         try {
             HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body());
+            return new Response(response.statusCode(), response.body());
         } catch (IOException e) {
             throw new AssertionError(path, e);
         } catch (InterruptedException e) {

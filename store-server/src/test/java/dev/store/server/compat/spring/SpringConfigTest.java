@@ -26,20 +26,20 @@ class SpringConfigTest extends OneNode {
         spring.publish("spring/order-a.json", CONFIG_TYPE_JSON, "{\"a\": 5}");
         spring.publish("spring/order-b", CONFIG_TYPE_YAML, "a: 6");
 
-        SpringClient.Answer answer = spring.get("order/a,b");
+        SpringClient.Response response = spring.get("order/a,b");
 
-        assertThat(answer.sources())
+        assertThat(response.sources())
                 .isEqualTo("store:spring/order-b store:spring/application-b.yml store:spring/order-a.json"
                         + " store:spring/order.properties store:spring/order.yml store:spring/application.yml");
-        assertThat(answer.json().path("name").asText()).isEqualTo("order");
-        assertThat(answer.json().path("profiles").toString()).isEqualTo("[\"a\",\"b\"]");
-        assertThat(answer.json().path("version").asLong()).isPositive();
-        assertThat(answer.json().path("state").textValue()).isEmpty();
+        assertThat(response.json().path("name").asText()).isEqualTo("order");
+        assertThat(response.json().path("profiles").toString()).isEqualTo("[\"a\",\"b\"]");
+        assertThat(response.json().path("version").asLong()).isPositive();
+        assertThat(response.json().path("state").textValue()).isEmpty();
         assertThat(spring.get("order/a/spring").sources()).startsWith("store:spring/order-a.json");
     }
 
     @Test
-    void propertiesAreNamedAndValuedAsSpringDoes() {
+    void propertiesHaveSpringsNamesAndValues() {
         spring.publish(
                 "named/flat.yml",
                 CONFIG_TYPE_YAML,
@@ -56,7 +56,7 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
-    void aDocumentIsForTheProfilesThatItNames() {
+    void aDocumentAppliesOnlyToItsProfiles() {
         spring.publish("docs/app.yml", CONFIG_TYPE_YAML, """
                 a: all
                 ---
@@ -74,7 +74,7 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
-    void allSourcesTogetherAreOneFileOfEachFormat() {
+    void allSourcesAreMergedIntoOneFileOfEachFormat() {
         spring.publish("files/application.yml", CONFIG_TYPE_YAML, "list: [1, 2, 3]\nhost: db\nnested: {x: 1}");
         spring.publish(
                 "files/app-prod.yml",
@@ -91,7 +91,7 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
-    void aGrayVersionIsForThoseWhomItsRuleChooses() {
+    void aCanaryVersionGoesToTheInstancesThatItsRuleSelects() {
         spring.publish("gray/app.yml", CONFIG_TYPE_YAML, "a: old");
         var unused = ConfigGrpc.newBlockingStub(node().channel())
                 .startGray(ConfigStartGrayRequest.newBuilder()
@@ -106,7 +106,7 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
-    void whatIsNotThereIsSaidAsSpringSaysIt() {
+    void missingConfigurationGetsTheConfigServersResponses() {
         assertThat(spring.get("nobody/default").sources()).isEmpty();
         assertThat(spring.get("nobody/default").status()).isEqualTo(200);
         assertThat(spring.get("app/default/no-such-label").status()).isEqualTo(404);
@@ -148,7 +148,7 @@ class SpringConfigTest extends OneNode {
             assertThat(spring.get(path).status()).as(path).isEqualTo(500);
             assertThat(spring.get(path).body()).contains("the property password has a {cipher} value");
         }
-        assertThat(spring.get("app/x/cipher", "Accept", Responses.V2.toString()).body())
+        assertThat(spring.get("app/x/cipher", "Accept", SpringResponses.V2.toString()).body())
                 .contains("{\"value\":\"{cipher}00\",\"origin\":\"1:11\"}");
     }
 
@@ -168,7 +168,7 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
-    void badRequestsAreToldWhatIsExpected() {
+    void invalidRequestsGetAnErrorWithTheExpectedForm() {
         spring.publish("bad/app", CONFIG_TYPE_TEXT, "hello");
         spring.publish("bad/loop.yml", CONFIG_TYPE_YAML, "a: ${b}\nb: ${a}");
 

@@ -36,7 +36,7 @@ class SpringFilesFuzzTest {
             try {
                 assertThat(ConfigRequest.parse(path, path.length() % 2 == 0).profiles())
                         .isNotEmpty();
-            } catch (SpringErrors.Refusal e) {
+            } catch (SpringErrors.RequestException e) {
                 assertThat(e).hasMessageNotContaining("Exception");
             }
         });
@@ -45,11 +45,11 @@ class SpringFilesFuzzTest {
     private static void fuzz(String name, String sample) {
         Fuzz.damage(List.of(sample), text -> {
             try {
-                List<Document> documents = new FakeEntries(Map.of(name, text)).load("prod", CloudPlatform.NONE);
+                List<SpringDocument> documents = new FakeEntries(Map.of(name, text)).load("prod", CloudPlatform.NONE);
                 assertThat(MergedFiles.properties(documents, false).lines())
                         .hasSize(MergedProperties.of(documents).size());
                 assertThat(MergedFiles.yaml(documents, true)).isNotEmpty();
-            } catch (SpringErrors.Refusal e) {
+            } catch (SpringErrors.RequestException e) {
                 assertThat(e.getMessage()).isNotBlank();
             }
         });

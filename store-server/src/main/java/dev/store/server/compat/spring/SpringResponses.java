@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the media type that the client prefers
  * @param resolve whether Spring's placeholders are replaced in files
  */
-record Responses(
+record SpringResponses(
         ConfigRequest request, List<String> groups, CloudPlatform platform, MediaType accepted, boolean resolve) {
     /** The media type of the Spring Cloud Config client. It adds the origin to each value. */
     static final MediaType V2 = MediaType.parse("application/vnd.spring-cloud.config-server.v2+json");
@@ -34,12 +34,12 @@ record Responses(
      */
     record Response(MediaType type, HttpData body, List<String> emptyGroups) {}
 
-    Response compute(Entries entries) {
-        ConfigEntry file = request.form() == ConfigRequest.Form.PLAIN_FILE ? plainFile(entries) : null;
-        List<Document> documents = new ArrayList<>();
+    Response compute(SpringEntrySource entries) {
+        ConfigEntry file = request.form() == ConfigRequest.ResponseFormat.PLAIN_FILE ? plainFile(entries) : null;
+        List<SpringDocument> documents = new ArrayList<>();
         List<String> emptyGroups = new ArrayList<>();
         for (String group : groups) {
-            List<Document> own = ConfigLoader.load(entries, request, group, platform);
+            List<SpringDocument> own = ConfigLoader.load(entries, request, group, platform);
             documents.addAll(0, own);
             if (own.isEmpty() && file == null) {
                 emptyGroups.add(group);
@@ -66,7 +66,7 @@ record Responses(
     }
 
     /** Finds {@code nginx-PROFILE.conf} for the first profile that has one, or else {@code nginx.conf}. */
-    private ConfigEntry plainFile(Entries entries) {
+    private ConfigEntry plainFile(SpringEntrySource entries) {
         String name = request.file();
         int dot = name.lastIndexOf('.');
         List<ConfigKey> keys = new ArrayList<>();
@@ -82,7 +82,7 @@ record Responses(
                         "file: " + name + " (expected: an entry in the group " + String.join(",", groups) + ")"));
     }
 
-    private Map<String, @Nullable Object> environment(List<Document> documents) {
+    private Map<String, @Nullable Object> environment(List<SpringDocument> documents) {
         Map<String, @Nullable Object> environment = new LinkedHashMap<>();
         environment.put("name", request.application());
         environment.put("profiles", List.of(request.profile().split(",", -1)));
@@ -90,7 +90,7 @@ record Responses(
         environment.put(
                 "version",
                 documents.stream()
-                        .map(Document::revision)
+                        .map(SpringDocument::revision)
                         .max(Long::compare)
                         .map(String::valueOf)
                         .orElse(null));
@@ -99,7 +99,7 @@ record Responses(
         return environment;
     }
 
-    private Map<String, Object> source(Document document) {
+    private Map<String, Object> source(SpringDocument document) {
         Map<String, Object> values = new LinkedHashMap<>();
         document.properties().forEach((name, property) -> values.put(name, value(name, property)));
         return pair("name", document.name(), "source", values);

@@ -18,8 +18,8 @@ import java.util.Map;
  * @param revision the revision of the entry's version
  * @param directives the properties that control the loading of the configuration
  */
-record Document(String name, String group, long revision, Map<String, Property> properties, Directives directives) {
-    static List<Document> parse(ConfigEntry entry) {
+record SpringDocument(String name, String group, long revision, Map<String, Property> properties, Directives directives) {
+    static List<SpringDocument> parse(ConfigEntry entry) {
         String name = "store:" + EntryReader.name(entry.getKey());
         List<Map<String, Property>> contents;
         try {
@@ -28,10 +28,10 @@ record Document(String name, String group, long revision, Map<String, Property> 
             throw SpringErrors.invalidConfiguration(
                     "Spring cannot read " + EntryReader.name(entry.getKey()) + ": " + e.getMessage());
         }
-        List<Document> documents = new ArrayList<>();
+        List<SpringDocument> documents = new ArrayList<>();
         for (Map<String, Property> properties : contents) {
             String source = contents.size() == 1 ? name : name + " (document #" + documents.size() + ")";
-            documents.add(new Document(
+            documents.add(new SpringDocument(
                     source,
                     entry.getKey().getGroup(),
                     entry.getRevision(),

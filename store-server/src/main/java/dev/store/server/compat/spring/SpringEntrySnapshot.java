@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One step runs at a time, so the fields need no lock.
  */
-final class Snapshot implements Entries {
+final class SpringEntrySnapshot implements SpringEntrySource {
     static final long MAX_BYTES = 8L << 20;
     static final int MAX_NAMES = 5_000;
     private static final long MAX_PROPERTY_CHARACTERS = 2 * MAX_BYTES;
@@ -38,17 +38,17 @@ final class Snapshot implements Entries {
     private final Executor worker;
     private final Set<ConfigKey> requested = new LinkedHashSet<>();
     private final Map<ConfigKey, ConfigEntry> entries = new HashMap<>();
-    private final Map<ConfigKey, List<Document>> parsed = new HashMap<>();
+    private final Map<ConfigKey, List<SpringDocument>> parsed = new HashMap<>();
     private long bytes;
     private long propertyCharacters;
 
     /** Stops a computation until these entries have been read. */
-    private static final class NotRead extends RuntimeException {
+    private static final class MissingEntriesException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final transient List<ConfigKey> keys;
 
-        NotRead(List<ConfigKey> keys) {
+        MissingEntriesException(List<ConfigKey> keys) {
             super(null, null, false, false);
             this.keys = keys;
         }
@@ -60,18 +60,18 @@ final class Snapshot implements Entries {
      * @param reserve receives the total size before contents are read, and may throw to postpone the request
      * @param worker runs the computation
      */
-    Snapshot(EntryReader reader, LongConsumer reserve, Executor worker) {
+    SpringEntrySnapshot(EntryReader reader, LongConsumer reserve, Executor worker) {
         this.reader = reader;
         this.reserve = reserve;
         this.worker = worker;
     }
 
     /** Runs a computation, which must have no side effects, on consistent entries. */
-    <T> CompletableFuture<T> compute(Function<Entries, T> computation) {
+    <T> CompletableFuture<T> compute(Function<SpringEntrySource, T> computation) {
         return compute(computation, 1);
     }
 
-    private <T> CompletableFuture<T> compute(Function<Entries, T> computation, int attempt) {
+    private <T> CompletableFuture<T> compute(Function<SpringEntrySource, T> computation, int attempt) {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(() -> computation.apply(this), worker);
         return result.handle((value, failure) -> missingKeys(failure)).thenCompose(missing -> {
             if (!missing.isEmpty()) {
@@ -83,15 +83,15 @@ final class Snapshot implements Entries {
     }
 
     private static List<ConfigKey> missingKeys(@Nullable Throwable failure) {
-        return failure != null && GrpcErrors.unwrap(failure) instanceof NotRead stop ? stop.keys : List.of();
+        return failure != null && GrpcErrors.unwrap(failure) instanceof MissingEntriesException stop ? stop.keys : List.of();
     }
 
-    private <T> CompletableFuture<T> startOver(Function<Entries, T> computation, int attempt) {
+    private <T> CompletableFuture<T> startOver(Function<SpringEntrySource, T> computation, int attempt) {
         if (attempt == ATTEMPTS) {
             throw new StoreException(
                     ErrorCode.OVERLOADED, "the entries changed during each of " + ATTEMPTS + " reads; try again");
         }
-        return new Snapshot(reader, reserve, worker).compute(computation, attempt + 1);
+        return new SpringEntrySnapshot(reader, reserve, worker).compute(computation, attempt + 1);
     }
 
     private CompletableFuture<Boolean> isCurrent() {
@@ -149,17 +149,17 @@ final class Snapshot implements Entries {
                 .distinct()
                 .toList();
         if (!missing.isEmpty()) {
-            throw new NotRead(missing);
+            throw new MissingEntriesException(missing);
         }
         return keys.stream().map(entries::get).filter(Objects::nonNull).toList();
     }
 
     @Override
-    public List<Document> documents(ConfigEntry entry) {
+    public List<SpringDocument> documents(ConfigEntry entry) {
         return parsed.computeIfAbsent(entry.getKey(), key -> {
-            List<Document> documents = Document.parse(entry);
+            List<SpringDocument> documents = SpringDocument.parse(entry);
             propertyCharacters +=
-                    documents.stream().mapToLong(Document::characters).sum();
+                    documents.stream().mapToLong(SpringDocument::characters).sum();
             if (propertyCharacters > MAX_PROPERTY_CHARACTERS) {
                 throw tooLarge(MAX_PROPERTY_CHARACTERS + " characters of properties");
             }

@@ -5,10 +5,10 @@ import dev.store.api.v1.ConfigKey;
 import java.util.List;
 
 /** Synchronous access to configuration entries, which take the place of the files in a Config Server's repository. */
-interface Entries {
+interface SpringEntrySource {
     /** Returns the entries that exist, in the order of the keys. */
     List<ConfigEntry> existing(List<ConfigKey> keys);
 
     /** Returns the documents of an entry, in the order of the file. */
-    List<Document> documents(ConfigEntry entry);
+    List<SpringDocument> documents(ConfigEntry entry);
 }

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces Spring's placeholders, {@code ${name}} and {@code ${name:default}}, as the Config Server does. Not thread-safe. */
-final class Placeholders {
+final class SpringPlaceholders {
     static final int MAX_DEPTH = 64;
 
     private static final String START = "${";
@@ -34,7 +34,7 @@ final class Placeholders {
      *
      * @param maxCharacters limits the characters that all calls together may scan and produce
      */
-    Placeholders(Function<String, @Nullable String> properties, long maxCharacters) {
+    SpringPlaceholders(Function<String, @Nullable String> properties, long maxCharacters) {
         this.properties = properties;
         this.maxCharacters = maxCharacters;
     }

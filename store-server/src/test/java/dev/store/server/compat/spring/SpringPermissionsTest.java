@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the Spring Cloud Config adapter serves an entry only to callers that may read it. */
-class SpringRightsTest extends OneNode {
+class SpringPermissionsTest extends OneNode {
     private static final String PASSWORD = "correct horse";
 
     private final SpringClient spring = new SpringClient(node());
@@ -40,17 +40,17 @@ class SpringRightsTest extends OneNode {
     }
 
     @Test
-    void whoMayReadTheEntriesGetsThemByPasswordOrToken() {
+    void aCallerWithReadPermissionGetsEntriesByPasswordOrToken() {
         // Invalid credentials are ignored while access control is off.
         assertThat(spring.get("payments/default", "Authorization", basic("nobody", "wrong"))
                         .status())
                 .isEqualTo(200);
-        TestRights rights = TestRights.enforce(node())
+        TestRights permissions = TestRights.enforce(node())
                 .role("payments", reads("spring/payments"), reads("spring/application"))
                 .token("payments-1", "payments")
                 .token("other", "none");
-        SpringClient.publish(rights.as("root"), "spring/payments.yml", ConfigType.CONFIG_TYPE_YAML, "a: 1");
-        AccessGrpc.AccessBlockingStub access = AccessGrpc.newBlockingStub(rights.as("root"));
+        SpringClient.publish(permissions.as("root"), "spring/payments.yml", ConfigType.CONFIG_TYPE_YAML, "a: 1");
+        AccessGrpc.AccessBlockingStub access = AccessGrpc.newBlockingStub(permissions.as("root"));
         var unused = access.changeUser(payments()
                 .setCreate(true)
                 .setPassword(PASSWORD)
@@ -69,9 +69,9 @@ class SpringRightsTest extends OneNode {
         assertThat(status("Authorization", "Basic ???")).isEqualTo(401);
         assertThat(spring.get("payments/default/main", "Authorization", right).sources())
                 .isEqualTo("store:spring/payments.yml");
-        SpringClient.publish(rights.as("root"), "spring/secret.yml", ConfigType.CONFIG_TYPE_YAML, "a: 2");
+        SpringClient.publish(permissions.as("root"), "spring/secret.yml", ConfigType.CONFIG_TYPE_YAML, "a: 2");
         SpringClient.publish(
-                rights.as("root"),
+                permissions.as("root"),
                 "spring/payments-x.yml",
                 ConfigType.CONFIG_TYPE_YAML,
                 "spring.config.import: secret.yml");
