@@ -5,6 +5,11 @@ import dev.store.api.v1.XdsClient;
 import dev.store.api.v1.XdsClientKind;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsResource;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.sidecar.Rejection;
+import dev.store.server.compat.xds.stream.AdsStream;
+import dev.store.server.compat.xds.stream.XdsClientRegistry;
 import dev.store.server.core.grpc.Replies;
 import dev.store.server.core.peer.v1.LocalClientsResponse;
 import dev.store.server.core.peer.v1.LocalDumpResponse;
@@ -20,17 +25,17 @@ import java.util.concurrent.CompletableFuture;
 
 /** The peer service that lists this member's xDS clients and their resources for other members. */
 final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
-    static final int CLIENTS = 1_000;
+    static final int DEFAULT_LIMIT = 1_000;
 
     /** A page is complete once it reaches this size. */
     private static final int PAGE_BYTES = 1 << 20;
 
     private static final int SHOWN_REASON_CHARACTERS = 200;
 
-    private final Proxies proxies;
+    private final XdsClientRegistry registry;
 
-    ClientList(Proxies proxies) {
-        this.proxies = proxies;
+    ClientList(XdsClientRegistry registry) {
+        this.registry = registry;
     }
 
     @Override
@@ -44,13 +49,13 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     }
 
     LocalClientsResponse clients(ListXdsClientsRequest request) {
-        int limit = request.getLimit() == 0 ? CLIENTS : request.getLimit();
-        List<XdsClient> clients = proxies.all().stream()
+        int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit();
+        List<XdsClient> clients = registry.all().stream()
                 .filter(stream ->
-                        request.getNode().isEmpty() || stream.about().getNode().equals(request.getNode()))
-                .sorted(Comparator.comparing(stream -> stream.about().getNode()))
-                .map(ProxyStream::describe)
-                .filter(client -> !request.getRefused() || hasRefused(client))
+                        request.getNode().isEmpty() || stream.description().getNode().equals(request.getNode()))
+                .sorted(Comparator.comparing(stream -> stream.description().getNode()))
+                .map(AdsStream::describe)
+                .filter(client -> !request.getRefused() || hasNack(client))
                 .limit(limit + 1L)
                 .toList();
         boolean more = clients.size() > limit;
@@ -60,7 +65,7 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
                 .build();
     }
 
-    private static boolean hasRefused(XdsClient client) {
+    private static boolean hasNack(XdsClient client) {
         for (XdsClientKind kind : client.getKindsList()) {
             if (!kind.getRefusal().isEmpty()) {
                 return true;
@@ -71,16 +76,16 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
 
     LocalDumpResponse dump(XdsDumpRequest request) {
         LocalDumpResponse.Builder page = LocalDumpResponse.newBuilder();
-        proxies.all().stream()
-                .filter(stream -> stream.about().getNode().equals(request.getNode()))
-                .min(Comparator.comparing(stream -> stream.about().getConnectedAtMs()))
+        registry.all().stream()
+                .filter(stream -> stream.description().getNode().equals(request.getNode()))
+                .min(Comparator.comparing(stream -> stream.description().getConnectedAtMs()))
                 .ifPresent(stream -> fill(page, stream, request));
         return page.build();
     }
 
-    private static void fill(LocalDumpResponse.Builder page, ProxyStream<?, ?> stream, XdsDumpRequest request) {
+    private static void fill(LocalDumpResponse.Builder page, AdsStream<?, ?> stream, XdsDumpRequest request) {
         int[] bytes = {0};
-        stream.forEachSent((kind, name, shape) -> {
+        stream.forEachSent((kind, name, versioned) -> {
             boolean wanted = request.getKind().isEmpty() || request.getKind().equals(kind.label());
             if (!wanted || !isAfter(kind, name, request)) {
                 return;
@@ -89,7 +94,7 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
                 page.setMore(true);
                 return;
             }
-            String json = ResourceText.of(shape.resource());
+            String json = ResourceText.of(versioned.resource());
             bytes[0] += json.length();
             page.addResources(LocalResource.newBuilder()
                     .setNamespace(name.namespace())
@@ -97,7 +102,7 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
                     .setResource(XdsResource.newBuilder()
                             .setKind(kind.label())
                             .setName(name.written())
-                            .setVersion(shape.version())
+                            .setVersion(versioned.version())
                             .setJson(json)));
         });
     }
@@ -116,7 +121,7 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     List<String> summarizeRejections() {
         Map<String, String> examples = new TreeMap<>();
         Map<String, Integer> clients = new HashMap<>();
-        for (ProxyStream<?, ?> stream : proxies.all()) {
+        for (AdsStream<?, ?> stream : registry.all()) {
             for (Rejection rejection : stream.rejections()) {
                 String what = rejection.culprit().isEmpty()
                         ? "an update of " + rejection.kind().label()
@@ -124,12 +129,12 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
                 String reason = rejection
                         .reason()
                         .substring(0, Math.min(rejection.reason().length(), SHOWN_REASON_CHARACTERS));
-                examples.putIfAbsent(what, stream.about().getNode() + ": " + reason);
+                examples.putIfAbsent(what, stream.description().getNode() + ": " + reason);
                 clients.merge(what, 1, Integer::sum);
             }
         }
         return examples.entrySet().stream()
-                .limit(Rejection.SHOWN)
+                .limit(Rejection.MAX_LISTED)
                 .map(example -> {
                     int count = clients.getOrDefault(example.getKey(), 1);
                     return (count == 1 ? "1 xDS client rejects " : count + " xDS clients reject ") + example.getKey()

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Queries all members in parallel about their xDS clients. */
 final class ClientSurvey {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Replica replica;
     private final Function<String, Channel> others;
@@ -35,12 +35,12 @@ final class ClientSurvey {
      *
      * @param own gives this member's response
      */
-    <A> CompletableFuture<List<ClusterSurvey.Result<A>>> ask(
+    <A> CompletableFuture<List<ClusterSurvey.Result<A>>> query(
             Supplier<A> own, Function<XdsPeerFutureStub, ListenableFuture<A>> other) {
         return ClusterSurvey.all(
                 replica.info(),
                 own,
                 member -> other.apply(XdsPeerGrpc.newFutureStub(others.apply(member.clientEndpoint()))
-                        .withDeadlineAfter(PATIENCE.toNanos(), TimeUnit.NANOSECONDS)));
+                        .withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)));
     }
 }

@@ -28,7 +28,7 @@ import dev.store.server.compat.xds.v3.WrrLocality;
 import java.util.List;
 
 /** Prints resources as JSON with the field names of Envoy's API, for {@code store xds dump}. */
-final class ResourceText {
+public final class ResourceText {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
             .preservingProtoFieldNames()
             .omittingInsignificantWhitespace()
@@ -58,7 +58,7 @@ final class ResourceText {
     private ResourceText() {}
 
     /** Prints a resource, without private keys. */
-    static String of(Any resource) {
+    public static String of(Any resource) {
         try {
             return resource.is(Secret.class) ? print(withoutKey(resource.unpack(Secret.class))) : print(resource);
         } catch (InvalidProtocolBufferException e) {

@@ -2,6 +2,18 @@ package dev.store.server.compat.xds;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.AccessTable;
+import dev.store.server.compat.xds.resource.HostAddresses;
+import dev.store.server.compat.xds.resource.ProxySecrets;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ServiceOutline;
+import dev.store.server.compat.xds.resource.XdsResourceCache;
+import dev.store.server.compat.xds.stream.AdsService;
+import dev.store.server.compat.xds.stream.AdsStream;
+import dev.store.server.compat.xds.stream.LoadReports;
+import dev.store.server.compat.xds.stream.NackMetrics;
+import dev.store.server.compat.xds.stream.RecordFreshness;
+import dev.store.server.compat.xds.stream.XdsClientRegistry;
+import dev.store.server.compat.xds.stream.XdsContext;
 import dev.store.server.core.grpc.NameLookups;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.module.Core;
@@ -20,15 +32,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The server module that is the xDS control plane for proxies and gRPC applications. */
 public final class XdsModule implements ServerModule {
-    private static final Duration LOOK_UP_AGAIN = Duration.ofSeconds(30);
-    private static final Duration LOOK_AT_RIGHTS = Duration.ofMillis(500);
+    private static final Duration ADDRESS_REFRESH_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration PERMISSION_POLL_INTERVAL = Duration.ofMillis(500);
 
     private final KnownServices services;
     private final TrafficPolicies policies;
     private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
-    private final Refusals refusals = new Refusals();
-    private final Outline outline;
-    private final Proxies proxies;
+    private final NackMetrics nacks = new NackMetrics();
+    private final ServiceOutline outline;
+    private final XdsClientRegistry registry;
     private final ClientList clients;
     private final LoadReports reports;
     private volatile @Nullable HandedCertificates certificates;
@@ -41,37 +53,37 @@ public final class XdsModule implements ServerModule {
     public XdsModule(KnownServices services, TrafficPolicies policies, Executor executor) {
         this.services = services;
         this.policies = policies;
-        outline = new Outline(services, policies);
-        proxies = new Proxies(outline, executor);
-        clients = new ClientList(proxies);
+        outline = new ServiceOutline(services, policies);
+        registry = new XdsClientRegistry(outline, executor);
+        clients = new ClientList(registry);
         reports = new LoadReports(executor);
     }
 
     @Override
     public void open(Core core, Ports ports) {
-        services.follow(proxies);
-        policies.listen(proxies);
-        HostAddresses addresses = new HostAddresses(names, proxies::changed);
-        core.threads().every(LOOK_UP_AGAIN, "addresses", () -> addresses.refresh(proxies::isFollowed));
-        followRights(core);
-        HandedCertificates handed = HandedCertificates.open(core.settings().tls());
-        if (handed != null) {
-            handed.follow(() -> proxies.changed(ResourceName.SECRETS));
-            certificates = handed;
+        services.follow(registry);
+        policies.listen(registry);
+        HostAddresses addresses = new HostAddresses(names, registry::changed);
+        core.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
+        pollPermissions(core);
+        HandedCertificates proxyCertificates = HandedCertificates.open(core.settings().tls());
+        if (proxyCertificates != null) {
+            proxyCertificates.follow(() -> registry.changed(ResourceName.SECRETS));
+            certificates = proxyCertificates;
         }
-        XdsParts parts = new XdsParts(
+        XdsContext context = new XdsContext(
                 core.settings().node().name(),
-                new Resources(services, policies, addresses, outline),
-                proxies,
-                new ProxySecrets(handed, core.gate()),
-                refusals,
-                new ShownRecords(core.records()),
+                new XdsResourceCache(services, policies, addresses, outline),
+                registry,
+                new ProxySecrets(proxyCertificates, core.gate()),
+                nacks,
+                new RecordFreshness(core.records()),
                 core.gate(),
                 System::currentTimeMillis,
                 System::nanoTime);
         ClientSurvey survey = new ClientSurvey(core.replica(), core.members()::channel);
         ports.grpc()
-                .add(new AdsService(parts, core.threads().watches()))
+                .add(new AdsService(context, core.threads().watches()))
                 .add(reports)
                 .add(new XdsService(clients, survey, core.gate(), core.headers(), core.replica()))
                 .addInternal(clients);
@@ -81,32 +93,32 @@ public final class XdsModule implements ServerModule {
      * Polls the access table. A client's resources depend on its permissions, which change without any change to
      * services.
      */
-    private void followRights(Core core) {
+    private void pollPermissions(Core core) {
         AtomicReference<AccessTable> seen = new AtomicReference<>(core.gate().table());
-        core.threads().every(LOOK_AT_RIGHTS, "xDS client permissions", () -> {
+        core.threads().every(PERMISSION_POLL_INTERVAL, "xDS client permissions", () -> {
             AccessTable now = core.gate().table();
             if (seen.getAndSet(now) != now) {
-                proxies.replaced();
+                registry.replaced();
             }
         });
     }
 
     @Override
     public List<String> problems() {
-        HandedCertificates handed = certificates;
-        List<String> problems = new ArrayList<>(handed == null ? List.of() : handed.problems());
+        HandedCertificates proxyCertificates = certificates;
+        List<String> problems = new ArrayList<>(proxyCertificates == null ? List.of() : proxyCertificates.problems());
         problems.addAll(clients.summarizeRejections());
         return problems;
     }
 
     @Override
-    public void measure(Figures figures) {
-        figures.gauge(
+    public void measure(Figures metrics) {
+        metrics.gauge(
                 "store_xds_clients",
                 "xDS clients connected to this member.",
-                proxies.all().size());
-        figures.gauge("store_xds_resources", "Resource subscriptions of all xDS clients.", proxies.resources());
-        refusals.measure(figures);
+                registry.all().size());
+        metrics.gauge("store_xds_resources", "Resource subscriptions of all xDS clients.", registry.resources());
+        nacks.measure(metrics);
     }
 
     @Override
@@ -116,16 +128,16 @@ public final class XdsModule implements ServerModule {
 
     @Override
     public void stop() {
-        proxies.all().forEach(ProxyStream::stop);
+        registry.all().forEach(AdsStream::stop);
         reports.stop();
     }
 
     @Override
     public void close() {
         names.close();
-        HandedCertificates handed = certificates;
-        if (handed != null) {
-            handed.close();
+        HandedCertificates proxyCertificates = certificates;
+        if (proxyCertificates != null) {
+            proxyCertificates.close();
         }
     }
 }

@@ -18,6 +18,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.ReadFilter;
@@ -40,14 +41,14 @@ import java.util.concurrent.CompletableFuture;
 final class XdsService implements BindableService {
     private final ClientList own;
     private final ClientSurvey survey;
-    private final Gate gate;
+    private final Gate authorizer;
     private final Headers headers;
     private final Replica replica;
 
-    XdsService(ClientList own, ClientSurvey survey, Gate gate, Headers headers, Replica replica) {
+    XdsService(ClientList own, ClientSurvey survey, Gate authorizer, Headers headers, Replica replica) {
         this.own = own;
         this.survey = survey;
-        this.gate = gate;
+        this.authorizer = authorizer;
         this.headers = headers;
         this.replica = replica;
     }
@@ -73,22 +74,22 @@ final class XdsService implements BindableService {
                     ErrorCode.INVALID_ARGUMENT,
                     "limit: " + request.getLimit() + " (expected: 0 to " + Limits.PAGE_ENTRIES + ")");
         }
-        int limit = request.getLimit() == 0 ? ClientList.CLIENTS : request.getLimit();
-        return survey.ask(() -> own.clients(request), stub -> stub.localClients(request))
-                .thenApply(answers -> merged(answers, limit));
+        int limit = request.getLimit() == 0 ? ClientList.DEFAULT_LIMIT : request.getLimit();
+        return survey.query(() -> own.clients(request), stub -> stub.localClients(request))
+                .thenApply(responses -> merged(responses, limit));
     }
 
-    private ListXdsClientsResponse merged(List<Result<LocalClientsResponse>> answers, int limit) {
+    private ListXdsClientsResponse merged(List<Result<LocalClientsResponse>> responses, int limit) {
         ListXdsClientsResponse.Builder response =
                 ListXdsClientsResponse.newBuilder().setHeader(headers.now());
         List<XdsClient> clients = new ArrayList<>();
-        for (Result<LocalClientsResponse> answer : answers) {
-            LocalClientsResponse said = answer.response();
-            if (said == null) {
-                response.addSilentMembers(answer.member().name());
+        for (Result<LocalClientsResponse> reply : responses) {
+            LocalClientsResponse body = reply.response();
+            if (body == null) {
+                response.addSilentMembers(reply.member().name());
             } else {
-                clients.addAll(said.getClientsList());
-                response.setMore(response.getMore() || said.getMore());
+                clients.addAll(body.getClientsList());
+                response.setMore(response.getMore() || body.getMore());
             }
         }
         clients.sort(Comparator.comparing(XdsClient::getNode).thenComparing(XdsClient::getMember));
@@ -102,20 +103,20 @@ final class XdsService implements BindableService {
         if (request.getNode().isEmpty()) {
             throw new StoreException(ErrorCode.INVALID_ARGUMENT, "node: \"\" (expected: the id of a client's node)");
         }
-        return dump(gate.filter(caller, XdsGrpc.getDumpMethod().getFullMethodName()), request);
+        return dump(authorizer.filter(caller, XdsGrpc.getDumpMethod().getFullMethodName()), request);
     }
 
     private CompletableFuture<XdsDumpResponse> dump(ReadFilter filter, XdsDumpRequest request) {
-        return survey.ask(() -> own.dump(request), stub -> stub.localDump(request))
-                .thenCompose(answers -> page(filter, request, firstWithResources(answers)));
+        return survey.query(() -> own.dump(request), stub -> stub.localDump(request))
+                .thenCompose(responses -> page(filter, request, firstWithResources(responses)));
     }
 
     /** A client may be connected to several members, which all send it the same resources. */
-    private static LocalDumpResponse firstWithResources(List<Result<LocalDumpResponse>> answers) {
-        for (Result<LocalDumpResponse> answer : answers) {
-            LocalDumpResponse said = answer.response();
-            if (said != null && said.getResourcesCount() > 0) {
-                return said;
+    private static LocalDumpResponse firstWithResources(List<Result<LocalDumpResponse>> responses) {
+        for (Result<LocalDumpResponse> response : responses) {
+            LocalDumpResponse body = response.response();
+            if (body != null && body.getResourcesCount() > 0) {
+                return body;
             }
         }
         return LocalDumpResponse.getDefaultInstance();
@@ -150,7 +151,7 @@ final class XdsService implements BindableService {
 
     private CompletableFuture<XdsBootstrapResponse> bootstrap(Caller caller, XdsBootstrapRequest request) {
         return CompletableFuture.completedFuture(XdsBootstrapResponse.newBuilder()
-                .setText(new Bootstrap(
+                .setText(new XdsBootstrapFile(
                                 request, caller.namespace(), replica.info().members())
                         .text())
                 .build());

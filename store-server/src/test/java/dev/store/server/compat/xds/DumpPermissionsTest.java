@@ -11,6 +11,7 @@ import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsDumpResponse;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.api.v1.XdsResource;
+import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import org.junit.jupiter.api.Test;
@@ -27,23 +28,23 @@ class DumpPermissionsTest extends OneNode {
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .setNames(KeySelector.newBuilder().setKey(ByteString.copyFromUtf8("shop")))
                 .build();
-        TestRights rights = TestRights.enforce(node())
+        TestRights permissions = TestRights.enforce(node())
                 .role("shop", cluster, shop)
                 .token("shop", "shop")
                 .role("monitor", cluster)
                 .token("monitor", "monitor");
-        var client = ScriptedClient.whole(rights.as("root"));
-        client.send(ScriptedClient.ask(ResourceKind.ENDPOINTS, "shop", "vault"));
+        var client = ScriptedClient.stateOfTheWorld(permissions.as("root"));
+        client.send(ScriptedClient.subscribe(ResourceKind.ENDPOINTS, "shop", "vault"));
         var unused = client.next();
         XdsDumpRequest request = XdsDumpRequest.newBuilder().setNode("test").build();
 
-        assertThat(XdsGrpc.newBlockingStub(rights.as("root")).dump(request).getAfterName())
+        assertThat(XdsGrpc.newBlockingStub(permissions.as("root")).dump(request).getAfterName())
                 .isEqualTo("vault");
-        XdsDumpResponse partial = XdsGrpc.newBlockingStub(rights.as("shop")).dump(request);
+        XdsDumpResponse partial = XdsGrpc.newBlockingStub(permissions.as("shop")).dump(request);
         assertThat(partial.getResourcesList()).extracting(XdsResource::getName).containsExactly("shop");
         assertThat(partial.getAfterName()).isEqualTo("shop");
-        assertThat(XdsGrpc.newBlockingStub(rights.as("monitor")).dump(request).toString())
+        assertThat(XdsGrpc.newBlockingStub(permissions.as("monitor")).dump(request).toString())
                 .doesNotContain("shop", "vault");
-        client.leave();
+        client.disconnect();
     }
 }

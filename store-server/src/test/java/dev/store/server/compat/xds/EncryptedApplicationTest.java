@@ -48,19 +48,19 @@ class EncryptedApplicationTest extends OneNode {
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     @AfterEach
-    void leave() {
+    void disconnect() {
         channels.forEach(ManagedChannel::shutdownNow);
         resolvers.forEach(NameResolverRegistry.getDefaultRegistry()::deregister);
     }
 
-    private Map<String, Object> bootstrap(Path folder, String certificate) throws IOException {
+    private Map<String, Object> bootstrap(Path directory, String certificate) throws IOException {
         String file = XdsGrpc.newBlockingStub(node().channel())
                 .bootstrap(XdsBootstrapRequest.newBuilder()
                         .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
                         .setNode(name())
-                        .setAppCaFile(folder.resolve("ca.crt").toString())
-                        .setAppCertFile(folder.resolve(certificate + ".crt").toString())
-                        .setAppKeyFile(folder.resolve(certificate + ".key").toString())
+                        .setAppCaFile(directory.resolve("ca.crt").toString())
+                        .setAppCertFile(directory.resolve(certificate + ".crt").toString())
+                        .setAppKeyFile(directory.resolve(certificate + ".key").toString())
                         .setServes(SERVICE)
                         .build())
                 .getText();
@@ -79,7 +79,7 @@ class EncryptedApplicationTest extends OneNode {
     }
 
     @Test
-    void onlyACertificateOfTheSameAuthorityOpensAnInstance() throws Exception {
+    void anInstanceAcceptsOnlyCertificatesOfItsCa() throws Exception {
         TestAuthority authority = new TestAuthority(files, "ca");
         authority.write("vault", "CN=vault", List.of(SERVICE));
         authority.write("shop", "CN=shop", List.of("shop"));
@@ -101,19 +101,19 @@ class EncryptedApplicationTest extends OneNode {
                         .build());
         int port = TestCluster.freePort();
 
-        try (Backend instance = Backend.start(
+        try (GrpcTestBackend instance = GrpcTestBackend.start(
                 node(),
                 Instance.newBuilder().setService(SERVICE).setId("one"),
                 XdsServerBuilder.forPort(port, XdsServerCredentials.create(InsecureServerCredentials.create()))
                         .overrideBootstrapForTest(bootstrap(files, "vault")))) {
-            assertThat(Backend.call(channel("xds-shop", bootstrap(files, "shop"))))
+            assertThat(GrpcTestBackend.call(channel("xds-shop", bootstrap(files, "shop"))))
                     .isEqualTo("one");
             ManagedChannel stranger = channel("xds-stranger", bootstrap(elsewhere, "shop"));
-            assertThatThrownBy(() -> Backend.call(stranger)).hasMessageContaining("UNAVAILABLE");
+            assertThatThrownBy(() -> GrpcTestBackend.call(stranger)).hasMessageContaining("UNAVAILABLE");
             ManagedChannel plain = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
                     .build();
             channels.add(plain);
-            assertThatThrownBy(() -> Backend.call(plain)).hasMessageContaining("UNAVAILABLE");
+            assertThatThrownBy(() -> GrpcTestBackend.call(plain)).hasMessageContaining("UNAVAILABLE");
             instance.deregister();
         }
     }

@@ -26,26 +26,26 @@ final class EnvoyApi {
     }
 
     /** Envoy's full message for a message of Store's subset. */
-    static Descriptor theirs(Descriptor ours) {
-        Descriptor outer = ours.getContainingType();
+    static Descriptor envoyMessage(Descriptor storeMessages) {
+        Descriptor outer = storeMessages.getContainingType();
         if (outer != null) {
             return Objects.requireNonNull(
-                    theirs(outer).findNestedTypeByName(ours.getName()), () -> "Envoy has no " + ours.getFullName());
+                    envoyMessage(outer).findNestedTypeByName(storeMessages.getName()), () -> "Envoy has no " + storeMessages.getFullName());
         }
         try {
-            return (Descriptor) Class.forName("io.envoyproxy." + ours.getFullName())
+            return (Descriptor) Class.forName("io.envoyproxy." + storeMessages.getFullName())
                     .getMethod("getDescriptor")
                     .invoke(null);
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Envoy has no " + ours.getFullName(), e);
+            throw new LinkageError("Envoy has no " + storeMessages.getFullName(), e);
         }
     }
 
     /** All messages of Store's subset. */
-    static Collection<Descriptor> ours() {
-        Map<String, Descriptor> ours = new TreeMap<>();
-        files().forEach(file -> file.getMessageTypes().forEach(message -> add(ours, message)));
-        return ours.values();
+    static Collection<Descriptor> storeMessages() {
+        Map<String, Descriptor> storeMessages = new TreeMap<>();
+        files().forEach(file -> file.getMessageTypes().forEach(message -> add(storeMessages, message)));
+        return storeMessages.values();
     }
 
     /** The proto files of Store's subset. */

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Test;
 /** Compares Store's subset of the xDS protos with Envoy's API. Each field must have the same name, number and type. */
 class EnvoyApiTest {
     @Test
-    void eachFieldIsEnvoys() {
+    void eachFieldMatchesEnvoysApi() {
         List<String> wrong = new ArrayList<>();
         int fields = 0;
-        for (Descriptor ours : EnvoyApi.ours()) {
-            Descriptor theirs = EnvoyApi.theirs(ours);
+        for (Descriptor ours : EnvoyApi.storeMessages()) {
+            Descriptor theirs = EnvoyApi.envoyMessage(ours);
             for (FieldDescriptor field : ours.getFields()) {
                 fields++;
                 FieldDescriptor real = theirs.findFieldByName(field.getName());
-                if (real == null || !shape(real).equals(shape(field))) {
-                    wrong.add(field.getFullName() + ": " + shape(field) + ", but in Envoy "
-                            + (real == null ? "nothing" : shape(real)));
+                if (real == null || !signature(real).equals(signature(field))) {
+                    wrong.add(field.getFullName() + ": " + signature(field) + ", but in Envoy "
+                            + (real == null ? "nothing" : signature(real)));
                 }
             }
         }
@@ -35,7 +35,7 @@ class EnvoyApiTest {
         assertThat(wrong).isEmpty();
     }
 
-    private static String shape(FieldDescriptor field) {
+    private static String signature(FieldDescriptor field) {
         String type =
                 switch (field.getJavaType()) {
                     case MESSAGE ->

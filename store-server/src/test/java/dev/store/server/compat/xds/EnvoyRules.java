@@ -22,21 +22,21 @@ import java.util.regex.Pattern;
  * Checks a message against the validation rules that Envoy's API declares for each field. Envoy rejects a resource that
  * violates one. Unknown fields count as violations too.
  */
-final class EnvoyRules {
-    private final List<String> broken = new ArrayList<>();
+public final class EnvoyRules {
+    private final List<String> violations = new ArrayList<>();
 
     private EnvoyRules() {}
 
     /** The violations in a message of Envoy's API, each with its field path. */
-    static List<String> broken(Message message) {
+    static List<String> violations(Message message) {
         EnvoyRules rules = new EnvoyRules();
         rules.check(message.getDescriptorForType().getName(), message);
-        return rules.broken;
+        return rules.violations;
     }
 
     /** The violations in a resource that Store has built. */
-    static List<String> broken(Any resource) {
-        return broken(theirs(resource));
+    public static List<String> violations(Any resource) {
+        return violations(theirs(resource));
     }
 
     private static Message theirs(Any any) {
@@ -54,7 +54,7 @@ final class EnvoyRules {
 
     private void check(String path, Message message) {
         if (!message.getUnknownFields().asMap().isEmpty()) {
-            broken.add(path + ": unknown fields "
+            violations.add(path + ": unknown fields "
                     + message.getUnknownFields().asMap().keySet());
         }
         if (message instanceof Any any) {
@@ -66,7 +66,7 @@ final class EnvoyRules {
         Descriptor type = message.getDescriptorForType();
         for (OneofDescriptor choice : type.getRealOneofs()) {
             if (choice.getOptions().getExtension(Validate.required) && !message.hasOneof(choice)) {
-                broken.add(path + "." + choice.getName() + ": one of its fields is required");
+                violations.add(path + "." + choice.getName() + ": one of its fields is required");
             }
         }
         for (FieldDescriptor field : type.getFields()) {
@@ -101,7 +101,7 @@ final class EnvoyRules {
                     || rules.getDuration().getRequired();
             // In a oneof, "required" applies only to the field that is set.
             if (required && field.getRealContainingOneof() == null) {
-                broken.add(path + ": required");
+                violations.add(path + ": required");
             }
             return;
         }
@@ -113,16 +113,16 @@ final class EnvoyRules {
 
     private void check(String path, int pairs, Validate.MapRules rules) {
         if (pairs < rules.getMinPairs()) {
-            broken.add(path + ": at least " + rules.getMinPairs() + " entries");
+            violations.add(path + ": at least " + rules.getMinPairs() + " entries");
         }
     }
 
     private void check(String path, List<?> items, Validate.RepeatedRules rules) {
         if (items.size() < rules.getMinItems() || (rules.hasMaxItems() && items.size() > rules.getMaxItems())) {
-            broken.add(path + ": " + items.size() + " items, and the rule is " + rules);
+            violations.add(path + ": " + items.size() + " items, and the rule is " + rules);
         }
         if (rules.getUnique() && new HashSet<>(items).size() < items.size()) {
-            broken.add(path + ": duplicate items");
+            violations.add(path + ": duplicate items");
         }
     }
 
@@ -136,7 +136,7 @@ final class EnvoyRules {
             for (Map.Entry<FieldDescriptor, Object> rule :
                     ((Message) of.getValue()).getAllFields().entrySet()) {
                 if (!holds(plain, rule.getKey().getName(), rule.getValue(), (Message) of.getValue())) {
-                    broken.add(path + ": " + plain + ", and the rule is "
+                    violations.add(path + ": " + plain + ", and the rule is "
                             + rule.getKey().getName() + " " + rule.getValue());
                 }
             }

@@ -53,7 +53,7 @@ class GrpcApplicationTest extends OneNode {
     }
 
     @AfterEach
-    void forget() {
+    void cleanUp() {
         NameResolverRegistry.getDefaultRegistry().deregister(resolvers);
     }
 
@@ -69,18 +69,18 @@ class GrpcApplicationTest extends OneNode {
 
     @Test
     void callsGoToInstancesAsTheyComeAndGo() throws IOException {
-        try (Backend a = Backend.start(node(), instance("payments", "a"))) {
+        try (GrpcTestBackend a = GrpcTestBackend.start(node(), instance("payments", "a"))) {
             ManagedChannel channel = channel("payments");
-            assertThat(Backend.call(channel)).isEqualTo("a");
+            assertThat(GrpcTestBackend.call(channel)).isEqualTo("a");
 
-            try (Backend b = Backend.start(node(), instance("payments", "b"))) {
+            try (GrpcTestBackend b = GrpcTestBackend.start(node(), instance("payments", "b"))) {
                 Set<String> seen = new HashSet<>();
                 TestCluster.await(
-                        "calls reach both instances", () -> seen.add(Backend.call(channel)) && seen.size() == 2);
+                        "calls reach both instances", () -> seen.add(GrpcTestBackend.call(channel)) && seen.size() == 2);
 
                 a.deregister();
                 TestCluster.await("calls reach only the remaining instance", () -> {
-                    List<String> next = List.of(Backend.call(channel), Backend.call(channel));
+                    List<String> next = List.of(GrpcTestBackend.call(channel), GrpcTestBackend.call(channel));
                     return next.equals(List.of("b", "b"));
                 });
             }
@@ -89,26 +89,26 @@ class GrpcApplicationTest extends OneNode {
     }
 
     @Test
-    void aBreakerHoldsBackWhatIsTooMuchAtOnce() throws IOException {
+    void theCircuitBreakerRejectsExcessConcurrentCalls() throws IOException {
         publish("busy", "breaker: {maxRequests: 1}");
-        try (Backend a = Backend.start(node(), instance("busy", "a"))) {
+        try (GrpcTestBackend a = GrpcTestBackend.start(node(), instance("busy", "a"))) {
             ManagedChannel channel = channel("busy");
-            assertThat(Backend.call(channel)).isEqualTo("a");
+            assertThat(GrpcTestBackend.call(channel)).isEqualTo("a");
 
-            Future<?> first = Backend.hang(channel);
+            Future<?> first = GrpcTestBackend.hang(channel);
 
-            assertThatThrownBy(() -> Backend.call(channel))
+            assertThatThrownBy(() -> GrpcTestBackend.call(channel))
                     .hasMessageStartingWith("UNAVAILABLE: Cluster max concurrent");
             first.cancel(true);
-            TestCluster.await("the next call succeeds", () -> isAnswered(channel));
+            TestCluster.await("the next call succeeds", () -> succeeds(channel));
             a.deregister();
             channel.shutdownNow();
         }
     }
 
-    private static boolean isAnswered(ManagedChannel channel) {
+    private static boolean succeeds(ManagedChannel channel) {
         try {
-            return Backend.call(channel).equals("a");
+            return GrpcTestBackend.call(channel).equals("a");
         } catch (StatusRuntimeException e) {
             return false;
         }
@@ -131,7 +131,7 @@ class GrpcApplicationTest extends OneNode {
         ManagedChannel channel = channel("nobody");
         long start = System.nanoTime();
 
-        assertThatThrownBy(() -> Backend.call(channel))
+        assertThatThrownBy(() -> GrpcTestBackend.call(channel))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));

@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
+import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.compat.xds.v3.DeltaDiscoveryRequest;
 import dev.store.server.compat.xds.v3.DeltaDiscoveryResponse;
@@ -19,33 +20,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** An xDS test client that sends exactly the requests that a test gives it. */
-final class ScriptedClient<Q, A> {
-    private static final int PATIENCE_SECONDS = 20;
+public final class ScriptedClient<Q, A> {
+    private static final int TIMEOUT_SECONDS = 20;
 
-    private final BlockingQueue<A> answers = new LinkedBlockingQueue<>();
-    private final BlockingQueue<Throwable> ends = new LinkedBlockingQueue<>();
+    private final BlockingQueue<A> responses = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Throwable> closures = new LinkedBlockingQueue<>();
     private @Nullable StreamObserver<Q> requests;
 
     private ScriptedClient() {}
 
-    static ScriptedClient<DiscoveryRequest, DiscoveryResponse> whole(Channel channel) {
+    public static ScriptedClient<DiscoveryRequest, DiscoveryResponse> stateOfTheWorld(Channel channel) {
         ScriptedClient<DiscoveryRequest, DiscoveryResponse> client = new ScriptedClient<>();
         client.requests = AggregatedDiscoveryServiceGrpc.newStub(channel).streamAggregatedResources(client.observer());
         return client;
     }
 
-    static ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> delta(Channel channel) {
+    public static ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> delta(Channel channel) {
         ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> client = new ScriptedClient<>();
         client.requests = AggregatedDiscoveryServiceGrpc.newStub(channel).deltaAggregatedResources(client.observer());
         return client;
     }
 
-    static Node node(String id) {
+    public static Node node(String id) {
         return Node.newBuilder().setId(id).setUserAgentName("gRPC test").build();
     }
 
     /** A request that subscribes to exactly these resources of a type. */
-    static DiscoveryRequest ask(ResourceKind kind, String... names) {
+    public static DiscoveryRequest subscribe(ResourceKind kind, String... names) {
         return DiscoveryRequest.newBuilder()
                 .setNode(node("test"))
                 .setTypeUrl(kind.url())
@@ -54,18 +55,18 @@ final class ScriptedClient<Q, A> {
     }
 
     /** An ACK of a response. */
-    static DiscoveryRequest acknowledge(DiscoveryResponse answer, String... names) {
+    public static DiscoveryRequest ack(DiscoveryResponse response, String... names) {
         return DiscoveryRequest.newBuilder()
-                .setTypeUrl(answer.getTypeUrl())
-                .setResponseNonce(answer.getNonce())
-                .setVersionInfo(answer.getVersionInfo())
+                .setTypeUrl(response.getTypeUrl())
+                .setResponseNonce(response.getNonce())
+                .setVersionInfo(response.getVersionInfo())
                 .addAllResourceNames(List.of(names))
                 .build();
     }
 
     /** A NACK of a response. */
-    static DiscoveryRequest refuse(DiscoveryResponse answer, String reason, String... names) {
-        return acknowledge(answer, names).toBuilder()
+    public static DiscoveryRequest nack(DiscoveryResponse response, String reason, String... names) {
+        return ack(response, names).toBuilder()
                 .setVersionInfo("")
                 .setErrorDetail(Status.newBuilder().setCode(3).setMessage(reason))
                 .build();
@@ -74,13 +75,13 @@ final class ScriptedClient<Q, A> {
     private StreamObserver<A> observer() {
         return new StreamObserver<>() {
             @Override
-            public void onNext(A answer) {
-                answers.add(answer);
+            public void onNext(A response) {
+                responses.add(response);
             }
 
             @Override
             public void onError(Throwable failure) {
-                ends.add(failure);
+                closures.add(failure);
             }
 
             @Override
@@ -88,40 +89,40 @@ final class ScriptedClient<Q, A> {
         };
     }
 
-    void send(Q request) {
+    public void send(Q request) {
         if (requests != null) {
             requests.onNext(request);
         }
     }
 
-    A next() throws InterruptedException {
-        A answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        if (answer == null) {
-            throw new AssertionError("no response; the stream closed with: " + ends);
+    public A next() throws InterruptedException {
+        A response = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        if (response == null) {
+            throw new AssertionError("no response; the stream closed with: " + closures);
         }
-        return answer;
+        return response;
     }
 
     /** Waits until the stream closes, and returns its error. */
-    Throwable end() throws InterruptedException {
-        Throwable end = ends.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        if (end == null) {
+    public Throwable awaitClose() throws InterruptedException {
+        Throwable awaitClose = closures.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        if (awaitClose == null) {
             throw new AssertionError("the stream is still open");
         }
-        return end;
+        return awaitClose;
     }
 
-    boolean hasAnswer() {
-        return !answers.isEmpty();
+    public boolean hasResponse() {
+        return !responses.isEmpty();
     }
 
-    void leave() {
+    public void disconnect() {
         if (requests != null) {
             requests.onError(io.grpc.Status.CANCELLED.asRuntimeException());
         }
     }
 
-    static <M extends Message> M as(Class<M> type, Any resource) {
+    public static <M extends Message> M as(Class<M> type, Any resource) {
         try {
             return resource.unpack(type);
         } catch (InvalidProtocolBufferException e) {

@@ -13,6 +13,8 @@ import dev.store.api.v1.XdsClientType;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.raft.ReplicaInfo.MemberAddress;
+import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
+import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
@@ -32,20 +34,20 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void whatAClientRefusesIsShownWithTheReasonUntilItTakesOverTheNext() throws Exception {
-        var client = ScriptedClient.whole(node().channel());
-        client.send(ScriptedClient.ask(ResourceKind.CLUSTER, "a"));
+    void aNackIsListedWithItsReasonUntilTheNextAck() throws Exception {
+        var client = ScriptedClient.stateOfTheWorld(node().channel());
+        client.send(ScriptedClient.subscribe(ResourceKind.CLUSTER, "a"));
         DiscoveryResponse first = client.next();
-        client.send(ScriptedClient.refuse(first, "no such policy", "a"));
+        client.send(ScriptedClient.nack(first, "no such policy", "a"));
 
         TestCluster.await("the NACK is listed", () -> refused().size() == 1);
         assertThat(refused().get(0).getNode()).isEqualTo("test");
         assertThat(refused().get(0).getKinds(0).getRefusal()).isEqualTo("no such policy");
 
-        client.send(ScriptedClient.refuse(first, "again", "a", "b"));
-        client.send(ScriptedClient.acknowledge(client.next(), "a", "b"));
+        client.send(ScriptedClient.nack(first, "again", "a", "b"));
+        client.send(ScriptedClient.ack(client.next(), "a", "b"));
         TestCluster.await("no NACK is listed", () -> refused().isEmpty());
-        client.leave();
+        client.disconnect();
         TestCluster.await(
                 "the client is no longer listed", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
                         .getClientsList()
@@ -53,9 +55,9 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void whatAClientWasSentIsShownAsJson() throws Exception {
-        var client = ScriptedClient.whole(node().channel());
-        client.send(ScriptedClient.ask(ResourceKind.LISTENER, "shown"));
+    void aDumpShowsTheSentResourcesAsJson() throws Exception {
+        var client = ScriptedClient.stateOfTheWorld(node().channel());
+        client.send(ScriptedClient.subscribe(ResourceKind.LISTENER, "shown"));
         var unused = client.next();
 
         var dump = xds().dump(XdsDumpRequest.newBuilder().setNode("test").build());
@@ -64,11 +66,11 @@ class XdsServiceTest extends OneNode {
             assertThat(resource.getKind()).isEqualTo("listeners");
             assertThat(resource.getJson()).contains("\"name\":\"shown\"", "route_config_name", "Router");
         });
-        client.leave();
+        client.disconnect();
     }
 
     @Test
-    void theFileForEnvoyIsOneByEnvoysOwnMessages() throws Exception {
+    void theEnvoyBootstrapFileIsValidForEnvoysApi() throws Exception {
         String file = xds().bootstrap(XdsBootstrapRequest.newBuilder()
                         .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
                         .setNode("edge-1")
@@ -87,7 +89,7 @@ class XdsServiceTest extends OneNode {
                         .build())
                 .merge(file, bootstrap);
 
-        assertThat(EnvoyRules.broken(bootstrap.build())).isEmpty();
+        assertThat(EnvoyRules.violations(bootstrap.build())).isEmpty();
         assertThat(file)
                 .contains(
                         "\"id\" : \"edge-1\"",
@@ -102,7 +104,7 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void anApplicationIsToldOfItsCertificateAndByWhichNameItListens() {
+    void theGrpcBootstrapFileNamesTheCertificateAndTheServerListener() {
         assertThat(bootstrap(XdsBootstrapRequest.newBuilder()
                         .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
                         .setAppCaFile("/ca.pem")
@@ -117,7 +119,7 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void aCertificateWithoutAuthoritiesOrForEnvoyIsRefused() {
+    void aCertificateWithoutACaOrForEnvoyIsRefused() {
         XdsBootstrapRequest.Builder grpc = XdsBootstrapRequest.newBuilder().setType(XdsClientType.XDS_CLIENT_TYPE_GRPC);
 
         assertThatThrownBy(() -> bootstrap(grpc.clone().setAppCertFile("/own.pem")))
@@ -131,7 +133,7 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void aProxyCannotListenAtAName() {
+    void aProxyCannotListenOnAHostName() {
         assertThatThrownBy(() -> bootstrap(XdsBootstrapRequest.newBuilder()
                         .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
                         .setListen("localhost:80")))
@@ -139,7 +141,7 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void applicationsOfDifferentNamesBeginWithDifferentMembers() {
+    void differentNodesStartWithDifferentMembers() {
         List<MemberAddress> members = List.of(
                 new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:1", false),
                 new MemberAddress(2, "n2", "127.0.0.1:2", "127.0.0.1:2", false));
@@ -149,7 +151,7 @@ class XdsServiceTest extends OneNode {
                         .setType(XdsClientType.XDS_CLIENT_TYPE_GRPC)
                         .setNode(node)
                         .build())
-                .map(request -> new Bootstrap(request, "default", members).text())
+                .map(request -> new XdsBootstrapFile(request, "default", members).text())
                 .map(file -> file.indexOf("127.0.0.1:1") < file.indexOf("127.0.0.1:2"))
                 .containsExactlyInAnyOrder(true, false);
     }
@@ -168,7 +170,7 @@ class XdsServiceTest extends OneNode {
     }
 
     @Test
-    void aFileForNobodyIsRefused() {
+    void aBootstrapFileWithoutANodeIsRefused() {
         assertThatThrownBy(() -> {
                     var unused = xds().bootstrap(XdsBootstrapRequest.getDefaultInstance());
                 })

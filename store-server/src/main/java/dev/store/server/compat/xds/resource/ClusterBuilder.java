@@ -1,0 +1,181 @@
+package dev.store.server.compat.xds.resource;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.UInt32Value;
+import com.google.protobuf.util.Durations;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.OutlierPolicy;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.TrafficBreaker;
+import dev.store.server.compat.xds.v3.ApiVersion;
+import dev.store.server.compat.xds.v3.CircuitBreakers;
+import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.ConfigSource;
+import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
+import dev.store.server.compat.xds.v3.Http2ProtocolOptions;
+import dev.store.server.compat.xds.v3.HttpProtocolOptions;
+import dev.store.server.compat.xds.v3.OutlierDetection;
+import dev.store.server.compat.xds.v3.Percent;
+import dev.store.server.compat.xds.v3.SelfConfigSource;
+import dev.store.server.core.records.KnownService;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds cluster resources (CDS), which say how the instances of a service or subset are called. */
+final class ClusterBuilder {
+    private static final String HTTP = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+
+    /** Set explicitly, because clients apply a default limit if there is none. */
+    private static final UInt32Value NO_LIMIT = UInt32Value.of(Integer.MAX_VALUE);
+
+    /** Directs load reports to the member that sends the resource. */
+    private static final ConfigSource THIS_MEMBER = ConfigSource.newBuilder()
+            .setSelf(SelfConfigSource.getDefaultInstance())
+            .setResourceApiVersion(ApiVersion.V3)
+            .build();
+
+    private static final int BUDGET_PERCENT = 20;
+
+    private static final int FAILURES = 5;
+    private static final int ERROR_PERCENT = 50;
+    private static final int ERROR_CALLS = 20;
+    private static final int EJECTED_PERCENT = 50;
+    private static final long EJECTION_MS = 10_000;
+    private static final int LONGEST_EJECTION = 16;
+
+    private ClusterBuilder() {}
+
+    static Cluster of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
+        boolean encrypted = TransportSocketBuilder.clientUsesTls(name, serviceState, nodeInfo);
+        List<Port> ports = nodeInfo.isProxy() ? ports(serviceState.service(), name, nodeInfo, encrypted) : List.of();
+        boolean http2 = name.port().equals(CalledPort.GRPC)
+                || (!ports.isEmpty() && ports.stream().allMatch(CalledPort::isHttp2));
+        Cluster.EdsClusterConfig.Builder endpoints =
+                Cluster.EdsClusterConfig.newBuilder().setEdsConfig(ApiListenerBuilder.SAME_STREAM);
+        Cluster.Builder cluster = Cluster.newBuilder()
+                .setName(name.written())
+                .setType(Cluster.DiscoveryType.EDS)
+                .setEdsClusterConfig(
+                        encrypted ? endpoints.setServiceName(ResourceName.encrypted(name.written())) : endpoints)
+                .setLoadBalancingPolicy(
+                        LoadBalancingBuilder.of(serviceState.balancing(), serviceState.policy().getSlowStartMs(), nodeInfo))
+                .setCircuitBreakers(circuitBreakers(serviceState, nodeInfo));
+        if (nodeInfo.isJava()) {
+            cluster.setLrsServer(THIS_MEMBER);
+        } else if (serviceState.policy().getEjection().getAfterFailures() >= 0) {
+            cluster.setOutlierDetection(outlierDetection(serviceState, nodeInfo));
+        }
+        if (encrypted) {
+            cluster.setTransportSocket(TransportSocketBuilder.upstream(name, serviceState.policy(), nodeInfo, http2));
+        } else if (ports.stream().anyMatch(CalledPort::isEncrypted)) {
+            cluster.addTransportSocketMatches(TransportSocketBuilder.forTlsOnlyPorts(http2));
+        }
+        KnownService service = serviceState.service();
+        if (nodeInfo.isProxy() && service != null) {
+            // Below the protection threshold, the registry reports all instances as healthy. The proxy's panic
+            // threshold gets the same value.
+            cluster.setCommonLbConfig(Cluster.CommonLbConfig.newBuilder()
+                    .setHealthyPanicThreshold(Percent.newBuilder().setValue(service.protectPercent())));
+        }
+        if (http2 || ports.stream().anyMatch(CalledPort::isHttp2)) {
+            cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(http2)));
+        }
+        return cluster.build();
+    }
+
+    private static List<Port> ports(
+            @Nullable KnownService service, ResourceName name, NodeInfo nodeInfo, boolean encrypted) {
+        List<Port> ports = new ArrayList<>();
+        for (InstanceState state : service == null ? List.<InstanceState>of() : service.instances()) {
+            Port port = CalledPort.of(state.getInstance(), name.port(), nodeInfo, encrypted);
+            if (port != null) {
+                ports.add(port);
+            }
+        }
+        return ports;
+    }
+
+    /** If only some instances declare HTTP/2, each request keeps its caller's protocol, so gRPC calls still work. */
+    private static HttpProtocolOptions protocol(boolean allHttp2) {
+        HttpProtocolOptions.Builder options = HttpProtocolOptions.newBuilder();
+        if (allHttp2) {
+            options.getExplicitHttpConfigBuilder().setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+        } else {
+            options.getUseDownstreamProtocolConfigBuilder()
+                    .setHttpProtocolOptions(Http1ProtocolOptions.getDefaultInstance())
+                    .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+        }
+        return options.build();
+    }
+
+    private static CircuitBreakers circuitBreakers(ServiceState serviceState, NodeInfo nodeInfo) {
+        TrafficBreaker breaker = serviceState.policy().getBreaker();
+        CircuitBreakers.Thresholds.Builder limits =
+                CircuitBreakers.Thresholds.newBuilder().setMaxRequests(limit(breaker.getMaxRequests()));
+        if (nodeInfo.isProxy()) {
+            int budget = serviceState.policy().getRules().getRetry().getBudgetPercent();
+            limits.setMaxConnections(limit(breaker.getMaxConnections()))
+                    .setMaxPendingRequests(limit(breaker.getMaxPending()));
+            if (breaker.getMaxRetries() > 0) {
+                limits.setMaxRetries(limit(breaker.getMaxRetries()));
+            } else {
+                limits.setRetryBudget(CircuitBreakers.Thresholds.RetryBudget.newBuilder()
+                        .setBudgetPercent(Percent.newBuilder().setValue(budget == 0 ? BUDGET_PERCENT : budget)));
+            }
+        }
+        return CircuitBreakers.newBuilder().addThresholds(limits).build();
+    }
+
+    private static UInt32Value limit(int limit) {
+        return limit == 0 ? NO_LIMIT : UInt32Value.of(limit);
+    }
+
+    /**
+     * Builds outlier detection from the traffic policy if it configures ejection, and otherwise from the service's
+     * policy.
+     */
+    private static OutlierDetection outlierDetection(ServiceState serviceState, NodeInfo nodeInfo) {
+        OutlierPolicy configured = serviceState.service() == null
+                ? OutlierPolicy.getDefaultInstance()
+                : serviceState.service().policy().getOutliers();
+        boolean fromTrafficPolicy = serviceState.policy().hasEjection();
+        int failures = fromTrafficPolicy ? serviceState.policy().getEjection().getAfterFailures() : configured.getConsecutiveFailures();
+        long time = orElse(fromTrafficPolicy ? serviceState.policy().getEjection().getTimeMs() : configured.getEjectionMs(), EJECTION_MS);
+        int percent = fromTrafficPolicy ? serviceState.policy().getEjection().getMaxPercent() : configured.getMaxEjectedPercent();
+        int errors = configured.getErrorPercent();
+        OutlierDetection.Builder detection = OutlierDetection.newBuilder()
+                .setBaseEjectionTime(Durations.fromMillis(time))
+                .setMaxEjectionTime(Durations.fromMillis(LONGEST_EJECTION * time))
+                .setMaxEjectionPercent(number(percent, EJECTED_PERCENT))
+                .setEnforcingSuccessRate(UInt32Value.of(0));
+        if (errors >= 0) {
+            detection
+                    .setFailurePercentageThreshold(number(errors, ERROR_PERCENT))
+                    .setEnforcingFailurePercentage(UInt32Value.of(100))
+                    .setFailurePercentageMinimumHosts(UInt32Value.of(2));
+        }
+        if (!nodeInfo.isProxy()) {
+            // gRPC does not count consecutive failures. It checks the failure percentage every second instead.
+            return detection
+                    .setInterval(Durations.fromSeconds(1))
+                    .setFailurePercentageRequestVolume(number(Math.max(0, failures), FAILURES))
+                    .build();
+        }
+        if (failures >= 0) {
+            detection.setConsecutive5Xx(number(failures, FAILURES));
+        }
+        return detection
+                .setEnforcingConsecutive5Xx(UInt32Value.of(failures < 0 ? 0 : 100))
+                .setFailurePercentageRequestVolume(UInt32Value.of(ERROR_CALLS))
+                .build();
+    }
+
+    private static UInt32Value number(int configured, int otherwise) {
+        return UInt32Value.of(configured == 0 ? otherwise : configured);
+    }
+
+    private static long orElse(long configured, long otherwise) {
+        return configured == 0 ? otherwise : configured;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.store.server.compat.xds.resource;
+
+import com.google.protobuf.UInt32Value;
+import dev.store.api.traffic.TrafficShares;
+import dev.store.api.v1.Balancing;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.TrafficSubset;
+import dev.store.server.compat.xds.v3.Address;
+import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
+import dev.store.server.compat.xds.v3.Endpoint;
+import dev.store.server.compat.xds.v3.LbEndpoint;
+import dev.store.server.compat.xds.v3.Locality;
+import dev.store.server.compat.xds.v3.LocalityLbEndpoints;
+import dev.store.server.compat.xds.v3.SocketAddress;
+import dev.store.server.core.records.KnownService;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds endpoint resources (EDS): the instances that get calls, grouped by locality. Clients reject the whole resource
+ * for one invalid entry: an address that is not an IP address, a duplicate locality or address, or a gap in the
+ * priorities.
+ */
+final class EndpointBuilder {
+    private static final int DEFAULT_WEIGHT = 100;
+
+    /** Larger weights are scaled down. Their sum must fit 32 bits, and a hash ring grows with the ratio between them. */
+    private static final int MAX_WEIGHT = 10_000;
+
+    /**
+     * A locality at one priority. The weight is that of each of its endpoints if gRPC must apply weights; otherwise 0.
+     */
+    private record LocalityKey(int priority, String region, String zone, int weight) implements Comparable<LocalityKey> {
+        private static final Comparator<LocalityKey> ORDER = Comparator.comparingInt(LocalityKey::priority)
+                .thenComparing(LocalityKey::region)
+                .thenComparing(LocalityKey::zone)
+                .thenComparingInt(LocalityKey::weight);
+
+        @Override
+        public int compareTo(LocalityKey other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private EndpointBuilder() {}
+
+    /**
+     * The endpoints of a cluster.
+     *
+     * @param definer the service whose policy defines the subset
+     * @param addresses gives the IP address of a host, or null if it is not resolved yet
+     */
+    static ClusterLoadAssignment of(
+            ResourceName name,
+            ServiceState serviceState,
+            ServiceState definer,
+            NodeInfo nodeInfo,
+            Function<String, @Nullable String> addresses) {
+        ClusterLoadAssignment.Builder all = ClusterLoadAssignment.newBuilder().setClusterName(name.written());
+        KnownService service = serviceState.service();
+        if (service == null) {
+            return all.build();
+        }
+        List<InstanceState> selected = selected(name, service, definer);
+        int[] priorities = ZonePriorities.priorities(selected, nodeInfo, serviceState);
+        boolean byWeight = !nodeInfo.isProxy() && LoadBalancingBuilder.isWeighted(serviceState.balancing());
+        // Envoy's round robin uses weights, but that of all other clients does not.
+        boolean roundRobin = serviceState.balancing() == Balancing.BALANCING_ROUND_ROBIN;
+        // A process that restarted under another id is registered twice until its old instance expires.
+        Set<String> taken = new HashSet<>();
+        Map<LocalityKey, List<LbEndpoint>> localities = new TreeMap<>();
+        int maxWeight = selected.stream()
+                .mapToInt(state -> state.getInstance().getWeight())
+                .reduce(MAX_WEIGHT, Math::max);
+        for (int i = 0; i < priorities.length; i++) {
+            Instance instance = selected.get(i).getInstance();
+            Port port = CalledPort.of(instance, name.port(), nodeInfo, name.isEncrypted());
+            String address = addresses.apply(instance.getAddress());
+            if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
+                long given = roundRobin || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
+                int weight = (int) Math.max(1, given * MAX_WEIGHT / maxWeight);
+                LbEndpoint.Builder endpoint = endpoint(address, port, weight);
+                if (nodeInfo.isProxy() && !name.isEncrypted() && CalledPort.isEncrypted(port)) {
+                    endpoint.setMetadata(TransportSocketBuilder.TLS_ONLY_ENDPOINT);
+                }
+                LocalityKey localityKey = new LocalityKey(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
+                localities.computeIfAbsent(localityKey, localityEndpoints -> new ArrayList<>()).add(endpoint.build());
+            }
+        }
+        int last = -1;
+        int next = -1;
+        for (Map.Entry<LocalityKey, List<LbEndpoint>> localityKey : localities.entrySet()) {
+            if (localityKey.getKey().priority() != last) {
+                last = localityKey.getKey().priority();
+                next++;
+            }
+            all.addEndpoints(localityEndpoints(localityKey.getKey(), localityKey.getValue()).setPriority(next));
+        }
+        return all.build();
+    }
+
+    private static List<InstanceState> selected(ResourceName name, KnownService service, ServiceState definer) {
+        if (name.subset().isEmpty()) {
+            return service.servingAnyone();
+        }
+        TrafficSubset subset =
+                TrafficShares.subset(definer.policy(), name.subset()).orElse(null);
+        return subset == null
+                ? List.of()
+                : service.serving().stream()
+                        .filter(state -> TrafficShares.isIn(
+                                subset,
+                                state.getInstance().getVersion(),
+                                state.getInstance().getTagsList(),
+                                state.getInstance().getMetadataMap()))
+                        .toList();
+    }
+
+    private static LbEndpoint.Builder endpoint(String address, Port port, int weight) {
+        return LbEndpoint.newBuilder()
+                .setEndpoint(Endpoint.newBuilder()
+                        .setAddress(Address.newBuilder()
+                                .setSocketAddress(SocketAddress.newBuilder()
+                                        .setAddress(address)
+                                        .setPortValue(port.getNumber()))))
+                .setHealthStatus(dev.store.server.compat.xds.v3.HealthStatus.HEALTHY)
+                .setLoadBalancingWeight(UInt32Value.of(weight));
+    }
+
+    private static LocalityLbEndpoints.Builder localityEndpoints(LocalityKey localityKey, List<LbEndpoint> endpoints) {
+        Locality.Builder locality =
+                Locality.newBuilder().setRegion(localityKey.region()).setZone(localityKey.zone());
+        if (localityKey.weight() > 0) {
+            // Localities with the same priority must be distinct.
+            locality.setSubZone("weight " + localityKey.weight());
+        }
+        return LocalityLbEndpoints.newBuilder()
+                .setLocality(locality)
+                .setLoadBalancingWeight(UInt32Value.of(Math.max(1, localityKey.weight()) * endpoints.size()))
+                .addAllLbEndpoints(endpoints);
+    }
+
+    /** Whether an instance is healthy, as opposed to being included only by the service's protection threshold. */
+    static boolean isHealthy(InstanceState state) {
+        return state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL;
+    }
+}

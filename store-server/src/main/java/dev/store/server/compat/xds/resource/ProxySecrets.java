@@ -1,0 +1,78 @@
+package dev.store.server.compat.xds.resource;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessMode;
+import dev.store.raft.Caller;
+import dev.store.server.compat.xds.v3.CertificateValidationContext;
+import dev.store.server.compat.xds.v3.DataSource;
+import dev.store.server.compat.xds.v3.Secret;
+import dev.store.server.compat.xds.v3.TlsCertificate;
+import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.tls.HandedCertificates;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves certificates to proxies (SDS) from this member's files. A proxy gets the certificate that is named after its
+ * authenticated user.
+ *
+ * <p>No request names a file, and all connections are encrypted if such files are configured. No key is served unless
+ * access control is enforced, because any caller could otherwise create a token for any user.
+ */
+public final class ProxySecrets {
+    /** The secret name of a proxy's own certificate. */
+    static final String CERTIFICATE = "certificate";
+
+    /** The secret name of the CA bundle. */
+    static final String CA_BUNDLE = "authorities";
+
+    private final @Nullable HandedCertificates files;
+    private final Gate authorizer;
+
+    /**
+     * Creates the secret source.
+     *
+     * @param files null if no proxy certificates are configured
+     */
+    public ProxySecrets(@Nullable HandedCertificates files, Gate authorizer) {
+        this.files = files;
+        this.authorizer = authorizer;
+    }
+
+    /** Whether there is a certificate for the caller. */
+    public boolean has(Caller caller) {
+        return pair(caller) != null;
+    }
+
+    private HandedCertificates.@Nullable Pair pair(Caller caller) {
+        return files == null || caller.principal().isEmpty() || authorizer.table().mode() != AccessMode.ACCESS_MODE_ENFORCE
+                ? null
+                : files.of(caller.principal());
+    }
+
+    /** The named secret for the caller; null if there is none. */
+    public @Nullable
+    VersionedResource get(String name, Caller caller) {
+        HandedCertificates.Pair pair = pair(caller);
+        if (files == null || pair == null) {
+            return null;
+        }
+        Secret.Builder secret = Secret.newBuilder().setName(name);
+        switch (name) {
+            case CERTIFICATE ->
+                secret.setTlsCertificate(TlsCertificate.newBuilder()
+                        .setCertificateChain(inline(pair.certificate()))
+                        .setPrivateKey(inline(pair.key())));
+            case CA_BUNDLE ->
+                secret.setValidationContext(
+                        CertificateValidationContext.newBuilder().setTrustedCa(inline(files.authorities())));
+            default -> {
+                return null;
+            }
+        }
+        return VersionedResource.of(name, secret.build(), VersionedResource.Inputs.NONE);
+    }
+
+    private static DataSource inline(ByteString text) {
+        return DataSource.newBuilder().setInlineBytes(text).build();
+    }
+}

@@ -1,0 +1,90 @@
+package dev.store.server.compat.xds.resource;
+
+import dev.store.api.v1.TrafficVersion;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.traffic.TrafficPolicies;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Tracks the few facts about services that a proxy's route table depends on: which services exist, and which have a separate gRPC
+ * port. Most changes of instances affect neither, and then cause no work for the route tables.
+ */
+public final class ServiceOutline {
+    private final KnownServices services;
+    private final TrafficPolicies policies;
+
+    /** For each namespace that a proxy subscribes to: its services, and whether each has a separate gRPC port. */
+    private final Map<String, Map<String, Boolean>> tracked = new ConcurrentHashMap<>();
+
+    public ServiceOutline(KnownServices services, TrafficPolicies policies) {
+        this.services = services;
+        this.policies = policies;
+    }
+
+    /** Starts tracking a namespace. Later changes are compared with its state at this moment. */
+    public void track(String namespace) {
+        Map<String, Boolean> known = new ConcurrentHashMap<>();
+        services.names(namespace)
+                .forEach(name -> known.put(name, CalledPort.hasSeparateGrpcPort(services.service(namespace, name))));
+        tracked.put(namespace, known);
+    }
+
+    /** Stops tracking a namespace. */
+    public void untrack(String namespace) {
+        tracked.remove(namespace);
+    }
+
+    /**
+     * Records that a service may have changed, and returns whether route tables are affected.
+     *
+     * @param policyChanged whether its policy has changed
+     */
+    public boolean changed(ServiceKey serviceKey, boolean policyChanged) {
+        Map<String, Boolean> known = tracked.get(serviceKey.namespace());
+        if (known == null) {
+            return false;
+        }
+        KnownService service = services.service(serviceKey.namespace(), serviceKey.service());
+        if (service == null) {
+            return known.remove(serviceKey.service()) != null || policyChanged;
+        }
+        Boolean grpcPort = CalledPort.hasSeparateGrpcPort(service);
+        return !grpcPort.equals(known.put(serviceKey.service(), grpcPort)) || policyChanged;
+    }
+
+    /** Reloads all tracked namespaces, because anything may have changed. */
+    public void replaced() {
+        tracked.keySet().forEach(this::track);
+    }
+
+    /** The services that are registered or have a policy for this client. A name can occur twice. */
+    public Stream<String> services(String namespace, Instance client) {
+        Stream<String> withCanary = policies.grays(namespace).entrySet().stream()
+                .filter(release -> release.getValue().rule().chooses(client))
+                .map(Map.Entry::getKey);
+        return Stream.of(services.names(namespace).stream(), policies.policies(namespace).keySet().stream(), withCanary)
+                .flatMap(names -> names);
+    }
+
+    /** Whether a service of a tracked namespace is registered. */
+    public boolean isRegistered(ServiceKey serviceKey) {
+        return tracked.getOrDefault(serviceKey.namespace(), Map.of()).containsKey(serviceKey.service());
+    }
+
+    /** Whether a service of a tracked namespace has a separate gRPC port. */
+    public boolean hasGrpcPort(ServiceKey serviceKey) {
+        return tracked.getOrDefault(serviceKey.namespace(), Map.of()).getOrDefault(serviceKey.service(), false);
+    }
+
+    /** The policy that applies to a client; the default instance if there is none. */
+    public TrafficVersion policy(ServiceKey serviceKey, Instance client) {
+        return Objects.requireNonNullElse(
+                policies.policyFor(client, serviceKey.namespace(), serviceKey.service()), TrafficVersion.getDefaultInstance());
+    }
+}

@@ -1,0 +1,179 @@
+package dev.store.server.compat.xds.resource;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import com.google.protobuf.util.Durations;
+import dev.store.api.v1.Encryption;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.server.compat.xds.v3.CertificateProviderPluginInstance;
+import dev.store.server.compat.xds.v3.CertificateValidationContext;
+import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.CommonTlsContext;
+import dev.store.server.compat.xds.v3.ConfigSource;
+import dev.store.server.compat.xds.v3.DownstreamTlsContext;
+import dev.store.server.compat.xds.v3.SdsSecretConfig;
+import dev.store.server.compat.xds.v3.StringMatcher;
+import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
+import dev.store.server.compat.xds.v3.TransportSocket;
+import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import dev.store.server.core.records.KnownService;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the transport sockets for TLS between applications. gRPC applications read their certificates from the files
+ * that their bootstrap file names; proxies request theirs through SDS.
+ */
+public final class TransportSocketBuilder {
+    /** The name of the certificate provider in a gRPC bootstrap file. */
+    public static final String FILES = "default";
+
+    private static final String SOCKET = "envoy.transport_sockets.tls";
+
+    private static final Struct TLS_ONLY = Struct.newBuilder()
+            .putFields("tls", Value.newBuilder().setBoolValue(true).build())
+            .build();
+
+    /** Marks an endpoint for {@link #forTlsOnlyPorts}. */
+    static final dev.store.server.compat.xds.v3.Metadata TLS_ONLY_ENDPOINT =
+            dev.store.server.compat.xds.v3.Metadata.newBuilder()
+                    .putFilterMetadata("envoy.transport_socket_match", TLS_ONLY)
+                    .build();
+
+    private TransportSocketBuilder() {}
+
+    /**
+     * Lets a proxy call the instances that have only a TLS port, although the policy asks for no TLS. Without a policy there is no CA
+     * and no name to verify, so the instance is trusted as far as a plaintext instance is.
+     */
+    static Cluster.TransportSocketMatch forTlsOnlyPorts(boolean http2) {
+        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder();
+        if (http2) {
+            tls.getCommonTlsContextBuilder().addAlpnProtocols("h2");
+        }
+        return Cluster.TransportSocketMatch.newBuilder()
+                .setName("tls")
+                .setMatch(TLS_ONLY)
+                .setTransportSocket(socket(tls.build()))
+                .build();
+    }
+
+    /** Whether a client calls the instances of a cluster with TLS. */
+    static boolean clientUsesTls(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
+        return switch (serviceState.policy().getTls().getMode()) {
+            case ENCRYPTION_MUTUAL -> true;
+            case ENCRYPTION_PERMISSIVE -> nodeInfo.certified() && allInstancesHaveTls(name, serviceState.service(), nodeInfo);
+            case ENCRYPTION_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
+    }
+
+    /** Whether all instances have a TLS port. A client cannot mix TLS and plaintext within a cluster. */
+    private static boolean allInstancesHaveTls(ResourceName name, @Nullable KnownService service, NodeInfo nodeInfo) {
+        return service != null
+                && !service.instances().isEmpty()
+                && service.instances().stream().allMatch(state -> {
+                    Port port = CalledPort.of(state.getInstance(), name.port(), nodeInfo, true);
+                    return port != null && CalledPort.isEncrypted(port);
+                });
+    }
+
+    /**
+     * Whether a server requires client certificates: either its policy says so, or this port is registered as a TLS
+     * port. In the second case, the server is ready before the first client calls it with TLS.
+     *
+     * @param port the port on which it listens
+     */
+    static boolean serverRequiresTls(int port, ServiceState serviceState, NodeInfo nodeInfo) {
+        if (serviceState.policy().getTls().getMode() == Encryption.ENCRYPTION_MUTUAL) {
+            return true;
+        }
+        KnownService service = serviceState.service();
+        List<Port> registered = service == null
+                ? List.of()
+                : service.instances().stream()
+                        .flatMap(state -> state.getInstance().getPortsList().stream())
+                        .filter(each -> each.getNumber() == port)
+                        .toList();
+        return nodeInfo.certified()
+                && !registered.isEmpty()
+                && registered.stream().allMatch(CalledPort::isEncrypted);
+    }
+
+    /** The names of which an instance's certificate must have at least one. */
+    static List<String> names(ResourceName name, TrafficPolicy policy) {
+        return policy.getTls().getNamesCount() == 0
+                ? List.of(name.service())
+                : policy.getTls().getNamesList();
+    }
+
+    static TransportSocket upstream(ResourceName name, TrafficPolicy policy, NodeInfo nodeInfo, boolean http2) {
+        CertificateValidationContext.Builder valid = CertificateValidationContext.newBuilder();
+        CommonTlsContext.Builder common = CommonTlsContext.newBuilder();
+        if (!nodeInfo.isProxy()) {
+            // gRPC clients read only this field, which Envoy has deprecated, and not its replacement.
+            names(name, policy).forEach(each -> valid.addMatchSubjectAltNames(exactly(each)));
+            return socket(UpstreamTlsContext.newBuilder()
+                    .setCommonTlsContext(files(valid))
+                    .build());
+        }
+        for (String each : names(name, policy)) {
+            valid.addMatchTypedSubjectAltNames(SubjectAltNameMatcher.newBuilder()
+                    .setSanType(
+                            each.contains("://")
+                                    ? SubjectAltNameMatcher.SanType.URI
+                                    : SubjectAltNameMatcher.SanType.DNS)
+                    .setMatcher(exactly(each)));
+        }
+        common.addTlsCertificateSdsSecretConfigs(secret(ProxySecrets.CERTIFICATE, nodeInfo))
+                .setCombinedValidationContext(CommonTlsContext.CombinedCertificateValidationContext.newBuilder()
+                        .setDefaultValidationContext(valid)
+                        .setValidationContextSdsSecretConfig(secret(ProxySecrets.CA_BUNDLE, nodeInfo)));
+        if (http2) {
+            common.addAlpnProtocols("h2");
+        }
+        return socket(
+                UpstreamTlsContext.newBuilder().setCommonTlsContext(common).build());
+    }
+
+    /** The transport socket of a gRPC server that requires client certificates. */
+    static TransportSocket downstream() {
+        return socket(DownstreamTlsContext.newBuilder()
+                .setCommonTlsContext(files(CertificateValidationContext.newBuilder()))
+                .setRequireClientCertificate(BoolValue.of(true))
+                .build());
+    }
+
+    private static CommonTlsContext.Builder files(CertificateValidationContext.Builder valid) {
+        CertificateProviderPluginInstance files = CertificateProviderPluginInstance.newBuilder()
+                .setInstanceName(FILES)
+                .build();
+        return CommonTlsContext.newBuilder()
+                .setTlsCertificateProviderInstance(files)
+                .setValidationContext(valid.setCaCertificateProviderInstance(files));
+    }
+
+    private static SdsSecretConfig secret(String name, NodeInfo nodeInfo) {
+        ConfigSource.Builder source = ApiListenerBuilder.SAME_STREAM.toBuilder();
+        if (!nodeInfo.certified()) {
+            // By default the proxy would wait 15 s for the secret, and delay all other services. It still accepts a
+            // secret that comes later.
+            source.setInitialFetchTimeout(Durations.fromMillis(1));
+        }
+        return SdsSecretConfig.newBuilder().setName(name).setSdsConfig(source).build();
+    }
+
+    private static StringMatcher exactly(String name) {
+        return StringMatcher.newBuilder().setExact(name).build();
+    }
+
+    private static TransportSocket socket(Message tls) {
+        return TransportSocket.newBuilder()
+                .setName(SOCKET)
+                .setTypedConfig(Any.pack(tls))
+                .build();
+    }
+}

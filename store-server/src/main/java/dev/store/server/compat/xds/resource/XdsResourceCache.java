@@ -1,0 +1,203 @@
+package dev.store.server.compat.xds.resource;
+
+import com.google.protobuf.Message;
+import dev.store.api.traffic.TrafficShares;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
+import dev.store.server.compat.xds.resource.VersionedResource.Inputs;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.traffic.ResolvedPolicy;
+import dev.store.server.core.traffic.TrafficPolicies;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds and caches the current xDS resources. A resource is built on demand, and is weakly referenced, so it stays
+ * cached as long as a client has it. Proxies with the same view of a service share its bytes, and unused resources take
+ * no memory.
+ */
+public final class XdsResourceCache {
+    /**
+     * The cache key: clients with equal keys share a resource.
+     *
+     * @param by the properties of the client that affect the resource
+     * @param policies the revisions of its policies, which can differ between clients during a canary release
+     */
+    private record Key(ResourceKind kind, String name, Object by, boolean known, List<Long> policies) {}
+
+    /** A weak reference to a resource, with the key to remove once the resource is collected. */
+    private static final class CacheEntry extends WeakReference<VersionedResource> {
+        private final Key key;
+
+        CacheEntry(Key key, VersionedResource versioned, ReferenceQueue<VersionedResource> collected) {
+            super(versioned, collected);
+            this.key = key;
+        }
+    }
+
+    private final KnownServices services;
+    private final TrafficPolicies policies;
+    private final HostAddresses addresses;
+    private final ServiceOutline outline;
+    private final SharedNames names = new SharedNames();
+    private final Map<Key, CacheEntry> cache = new ConcurrentHashMap<>();
+    private final ReferenceQueue<VersionedResource> collected = new ReferenceQueue<>();
+
+    public XdsResourceCache(KnownServices services, TrafficPolicies policies, HostAddresses addresses, ServiceOutline outline) {
+        this.outline = outline;
+        this.services = services;
+        this.policies = policies;
+        this.addresses = addresses;
+    }
+
+    /** Parses a resource name; null if it is invalid. */
+    public @Nullable
+    ResourceName name(String written, String ownNamespace) {
+        return names.parse(written, ownNamespace);
+    }
+
+    /**
+     * A resource as a client sees it. Every name has one: an unknown service looks like a service without instances,
+     * because clients wait a long time for a missing resource.
+     *
+     * @param client the client's identity for canary releases
+     * @param known whether the client may read the service
+     * @return null if the resource is not ready yet; its subscribers are notified when it is
+     */
+    public @Nullable
+    VersionedResource get(ResourceKind kind, ResourceName name, NodeInfo nodeInfo, Instance client, boolean known) {
+        // The client's locality affects only endpoints.
+        NodeInfo by = kind == ResourceKind.ENDPOINTS ? nodeInfo : nodeInfo.withoutLocality();
+        if (known && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
+            return null;
+        }
+        KnownService service = known ? services.service(name.namespace(), name.service()) : null;
+        TrafficVersion own = orNone(known ? policies.policyFor(client, name.namespace(), name.service()) : null);
+        TrafficVersion definer = known && !name.definer().equals(name.service()) ? definer(name, client) : own;
+        Inputs origin = !known || (kind == ResourceKind.LISTENER && !name.isServer())
+                ? Inputs.NONE
+                : new Inputs(
+                        service == null ? 0 : service.revision(),
+                        own.getRevision(),
+                        definer.getRevision(),
+                        kind == ResourceKind.ENDPOINTS ? addresses.changes() : 0);
+        return shared(
+                new Key(kind, name.written(), by, known, List.of(origin.policy(), origin.definer())),
+                origin,
+                () -> build(kind, name, by, known, new ServiceState(service, own.getPolicy()), definer.getPolicy()));
+    }
+
+    /** Whether a name refers to a subset that the client's version of the policy does not have. */
+    public boolean lacksSubset(ResourceName name, Instance client) {
+        return !name.subset().isEmpty()
+                && TrafficShares.subset(definer(name, client).getPolicy(), name.subset())
+                        .isEmpty();
+    }
+
+    private TrafficVersion definer(ResourceName name, Instance client) {
+        return orNone(policies.policyFor(client, name.namespace(), name.definer()));
+    }
+
+    private static TrafficVersion orNone(@Nullable TrafficVersion version) {
+        return version == null ? TrafficVersion.getDefaultInstance() : version;
+    }
+
+    /** The route table of a client that calls one service with it. */
+    public VersionedResource routes(ResourceName written, NodeInfo nodeInfo, Instance client, Predicate<ResourceName> isReadable) {
+        ResourceName bare = written.withoutPortNumber();
+        ResourceName name = bare == null || (exists(written, client) && isReadable.test(written)) ? written : bare;
+        NodeInfo by = nodeInfo.withoutLocality();
+        if (!isReadable.test(name)) {
+            ServiceState nothing = new ServiceState(null, TrafficPolicy.getDefaultInstance());
+            Key key = new Key(ResourceKind.ROUTES, name.written(), List.of(by, name.service()), false, List.of());
+            return shared(key, Inputs.NONE, () -> new RouteBuilder(name, nothing, by).configuration());
+        }
+        TrafficVersion own = orNone(policies.policyFor(client, name.namespace(), name.service()));
+        List<Long> revisions = new ArrayList<>(List.of(own.getRevision()));
+        ResolvedPolicy resolved = RouteBuilder.resolve(name, own.getPolicy(), other -> {
+            TrafficVersion version = policies.policyFor(client, name.namespace(), other);
+            boolean included = version != null && isReadable.test(name.sibling(other));
+            revisions.add(included ? orNone(version).getRevision() : 0);
+            return included ? orNone(version).getPolicy() : null;
+        });
+        return shared(
+                new Key(ResourceKind.ROUTES, name.written(), List.of(by, name.service()), true, revisions),
+                new Inputs(0, own.getRevision(), Collections.max(revisions), 0),
+                () -> new RouteBuilder(name, resolved, by, service -> false).configuration());
+    }
+
+    private boolean exists(ResourceName name, Instance client) {
+        return services.service(name.namespace(), name.service()) != null
+                || policies.policyFor(client, name.namespace(), name.service()) != null;
+    }
+
+    public ServiceOutline outline() {
+        return outline;
+    }
+
+    /** A resource that is determined by its inputs. It is built once for all clients that have equal inputs. */
+    public VersionedResource shared(ResourceKind kind, String name, Object inputs, Supplier<Message> resource) {
+        return shared(new Key(kind, name, inputs, true, List.of()), Inputs.NONE, resource);
+    }
+
+    private VersionedResource shared(Key key, Inputs origin, Supplier<Message> resource) {
+        removeCollected();
+        CacheEntry before = cache.get(key);
+        VersionedResource versioned = before == null ? null : before.get();
+        if (versioned != null && versioned.inputs().equals(origin)) {
+            return versioned;
+        }
+        VersionedResource result = VersionedResource.of(key.name, resource.get(), origin);
+        if (versioned != null && versioned.version().equals(result.version())) {
+            // Share the bytes of the previous version, which are the same.
+            result = new VersionedResource(versioned.name(), versioned.resource(), origin, versioned.version());
+        }
+        cache.put(key, new CacheEntry(key, result, collected));
+        return result;
+    }
+
+    private boolean areAddressesResolved(ResourceName name) {
+        KnownService service = services.service(name.namespace(), name.service());
+        return service == null || addresses.isResolved(service, new ServiceKey(name.namespace(), name.service()));
+    }
+
+    private void removeCollected() {
+        for (Object each = collected.poll(); each != null; each = collected.poll()) {
+            CacheEntry old = (CacheEntry) each;
+            cache.remove(old.key, old);
+        }
+    }
+
+    private Message build(
+            ResourceKind kind,
+            ResourceName name,
+            NodeInfo nodeInfo,
+            boolean known,
+            ServiceState serviceState,
+            TrafficPolicy definer) {
+        return switch (kind) {
+            case SECRET, FILTER, ROUTES ->
+                throw new IllegalArgumentException(kind.label() + " do not belong to one service");
+            case LISTENER -> name.isServer() ? InboundListenerBuilder.of(name, serviceState, nodeInfo, known) : ApiListenerBuilder.of(name);
+            case CLUSTER -> ClusterBuilder.of(name, serviceState, nodeInfo);
+            case ENDPOINTS -> EndpointBuilder.of(name, serviceState, new ServiceState(null, definer), nodeInfo, addresses::find);
+        };
+    }
+
+    /** The number of cached resources, for tests. */
+    int size() {
+        removeCollected();
+        return cache.size();
+    }
+}

@@ -1,0 +1,131 @@
+package dev.store.server.compat.xds.sidecar;
+
+import dev.store.api.v1.TrafficVersion;
+import dev.store.server.compat.xds.resource.RateLimitFilters;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
+import dev.store.server.compat.xds.resource.VersionedResource;
+import dev.store.server.compat.xds.resource.XdsResourceCache;
+import dev.store.server.core.canary.Instance;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The listener, clusters, rate limits and route table of one proxy. Used only by the stream's pump. */
+public final class Outbound {
+    /**
+     * The retained part of an {@link OutboundPlan}, whose routes would take much memory for each proxy.
+     *
+     * @param filters by name
+     */
+    private record Planned(
+            Map<ServiceKey, TrafficVersion> policies, Set<String> clusters, VersionedResource routes, Map<String, VersionedResource> filters) {}
+
+    private final SidecarScope scope;
+    private final XdsResourceCache resources;
+    private final Instance client;
+    private final Predicate<ResourceName> isReadable;
+    private final PolicyIsolation isolation = new PolicyIsolation();
+
+    private @Nullable Planned planned;
+    private @Nullable Planned sent;
+    private String sentNonce = "";
+    private String acceptedVersion = "";
+    private String rejectedVersion = "";
+    private String reason = "";
+    private long rejectedAtMs;
+
+    public Outbound(SidecarScope scope, XdsResourceCache resources, Instance client, Predicate<ResourceName> isReadable) {
+        this.scope = scope;
+        this.resources = resources;
+        this.client = client;
+        this.isReadable = isReadable;
+    }
+
+    public Set<String> namespaces() {
+        return scope.namespaces();
+    }
+
+    /** Services, policies or permissions may have changed. */
+    public void invalidate() {
+        planned = null;
+    }
+
+    /** The clusters that the route table leads to. */
+    public Set<String> clusters() {
+        return planned().clusters;
+    }
+
+    public @Nullable
+    VersionedResource resource(ResourceKind kind, String name) {
+        if (kind == ResourceKind.LISTENER) {
+            return resources.shared(kind, name, scope, () -> OutboundListenerBuilder.listener(scope));
+        }
+        return kind == ResourceKind.ROUTES
+                ? planned().routes
+                : planned().filters.get(name);
+    }
+
+    private Planned planned() {
+        Planned next = planned;
+        while (next == null) {
+            OutboundPlan plan = new OutboundPlan(scope, resources.outline(), client, isReadable, isolation::choose);
+            VersionedResource routes = plan.routes(resources);
+            // A table that the proxy has already accepted or rejected is not sent again, so that result is applied
+            // here.
+            boolean tryAnother = routes.version().equals(acceptedVersion)
+                    ? isolation.accepted(plan.policies())
+                    : routes.version().equals(rejectedVersion)
+                            && isolation.rejected(plan.policies(), reason, rejectedAtMs);
+            if (!tryAnother) {
+                Map<String, VersionedResource> filters = new HashMap<>();
+                RateLimitFilters.NAMES.forEach(name -> filters.put(name, plan.filter(name, resources)));
+                next = new Planned(plan.policies(), plan.clusters(), routes, filters);
+            }
+        }
+        planned = next;
+        return next;
+    }
+
+    /** The proxy has this version of the route table from an earlier stream. */
+    public void restoreVersion(String version) {
+        acceptedVersion = version;
+    }
+
+    /** The planned route table was sent. */
+    public void sent(String nonce) {
+        sent = planned;
+        sentNonce = nonce;
+    }
+
+    /**
+     * Applies the proxy's ACK or NACK of a route table, and returns whether the table must be planned again.
+     *
+     * @param error null for an ACK
+     */
+    public boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
+        Planned table = sent;
+        if (table == null || !nonce.equals(sentNonce)) {
+            return false;
+        }
+        sent = null;
+        if (error == null) {
+            acceptedVersion = table.routes.version();
+            rejectedVersion = "";
+            return isolation.accepted(table.policies);
+        }
+        rejectedVersion = table.routes.version();
+        reason = error;
+        rejectedAtMs = atMs;
+        return isolation.rejected(table.policies, error, atMs);
+    }
+
+    /** The policies that the proxy has rejected. */
+    public Stream<Rejection> rejections() {
+        return isolation.rejections();
+    }
+}

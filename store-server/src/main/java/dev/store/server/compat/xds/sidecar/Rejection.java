@@ -1,0 +1,16 @@
+package dev.store.server.compat.xds.sidecar;
+
+import dev.store.server.compat.xds.resource.ResourceKind;
+
+/**
+ * A resource or traffic policy that an xDS client has rejected (NACK). The client is served without it.
+ *
+ * @param culprit names the resource or the policy; empty if it is not known which one is at fault
+ * @param reason the client's error message
+ */
+public record Rejection(ResourceKind kind, String culprit, String reason, long atMs) {
+    /**
+     * The maximum number of rejections that are listed for one client and resource type, and in the status of a member.
+     */
+    public static final int MAX_LISTED = 10;
+}

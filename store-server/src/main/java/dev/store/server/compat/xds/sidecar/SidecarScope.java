@@ -1,0 +1,82 @@
+package dev.store.server.compat.xds.sidecar;
+
+import com.google.protobuf.Value;
+import dev.store.raft.Caller;
+import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
+import dev.store.server.compat.xds.resource.NodeInfo;
+import dev.store.server.compat.xds.resource.RateLimitFilters;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ServiceOutline;
+import dev.store.server.compat.xds.v3.Node;
+import dev.store.server.core.canary.Instance;
+import dev.store.server.core.traffic.HostTable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The scope of a sidecar proxy, which accepts calls from applications and routes them to services by host name.
+ *
+ * @param principal the proxy's user, which decides what it may see
+ * @param roles the roles from its identity provider, which can differ between two tokens of one principal
+ * @param listen its listen address
+ * @param services the services that it routes to; empty means all services of its namespace
+ */
+public record SidecarScope(NodeInfo nodeInfo, String principal, List<String> roles, String listen, List<String> services) {
+    /** The name of the proxy's listener and route table. */
+    public static final String OUTBOUND = "outbound";
+
+    public static SidecarScope of(Node node, NodeInfo nodeInfo, Caller caller) {
+
+        return new SidecarScope(
+                nodeInfo,
+                caller.principal(),
+                caller.claims().roles(),
+                XdsBootstrapFile.listen(NodeInfo.metadataString(node, "listen")).toString(),
+                node
+                        .getMetadata()
+                        .getFieldsOrDefault("services", Value.getDefaultInstance())
+                        .getListValue()
+                        .getValuesList()
+                        .stream()
+                        .map(Value::getStringValue)
+                        .toList());
+    }
+
+    /** Whether a resource covers all services of a proxy, and not a single one. */
+    public static boolean isOutbound(ResourceKind kind, String name, NodeInfo nodeInfo) {
+        if (kind == ResourceKind.FILTER) {
+            return nodeInfo.isProxy() && RateLimitFilters.NAMES.contains(name);
+        }
+        boolean mayBe = kind == ResourceKind.LISTENER || kind == ResourceKind.ROUTES;
+        return mayBe && nodeInfo.isProxy() && name.equals(OUTBOUND);
+    }
+
+    /** The namespaces of the services, and the proxy's own. */
+    Set<String> namespaces() {
+        Set<String> namespaces = new TreeSet<>(Set.of(nodeInfo.namespace()));
+        parse(services.stream()).forEach(name -> namespaces.add(name.namespace()));
+        return namespaces;
+    }
+
+    /** The services in order of precedence: those of the proxy's own namespace by name, then the others. */
+    List<ResourceName> services(ServiceOutline outline, Instance client, Predicate<ResourceName> isReadable) {
+        Stream<String> all = services.isEmpty()
+                ? outline.services(nodeInfo.namespace(), client).filter(HostTable::isHostName)
+                : services.stream();
+        return parse(all.distinct().sorted())
+                .filter(isReadable)
+                .sorted(Comparator.comparing(
+                                (ResourceName name) -> !name.namespace().equals(nodeInfo.namespace()))
+                        .thenComparing(name -> !name.port().isEmpty()))
+                .toList();
+    }
+
+    private Stream<ResourceName> parse(Stream<String> names) {
+        return names.flatMap(name -> Stream.ofNullable(ResourceName.parse(name, nodeInfo.namespace())));
+    }
+}

@@ -1,0 +1,42 @@
+package dev.store.server.compat.xds.stream;
+
+import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
+import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ServiceMethods;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.Executor;
+
+/** Envoy's Aggregated Discovery Service (ADS), which sends all resource types over one stream. */
+public final class AdsService implements BindableService {
+    /** The interface name that is recorded for xDS callers. */
+    static final String XDS = "xds";
+
+    private final XdsContext context;
+    private final Executor executor;
+
+    public AdsService(XdsContext context, Executor executor) {
+        this.context = context;
+        this.executor = executor;
+    }
+
+    /** A caller with any permission may open a stream, but gets no data about services that it may not read. */
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(AggregatedDiscoveryServiceGrpc.getServiceDescriptor(), XDS)
+                .open(
+                        AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
+                        Rule.known(),
+                        (caller, call) -> started(new SotwStream(caller, call, context, executor)))
+                .open(
+                        AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(),
+                        Rule.known(),
+                        (caller, call) -> started(new DeltaStream(caller, call, context, executor)))
+                .bound();
+    }
+
+    private static <S extends AdsStream<?, ?>> S started(S stream) {
+        stream.start();
+        return stream;
+    }
+}

@@ -1,0 +1,30 @@
+package dev.store.server.compat.xds.stream;
+
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.server.core.records.Records;
+import java.util.concurrent.CompletableFuture;
+
+/** Reports the freshness of the in-memory views from which xDS resources are built. */
+public record RecordFreshness(Records records) implements XdsContext.Freshness {
+    @Override
+    public long reached() {
+        return records.reached();
+    }
+
+    /**
+     * A client that has seen a later revision comes from a member that is further ahead, or from a cluster that no longer exists.
+     * Waiting for its revision would lock it out in the second case. A linearizable read is right in both cases: afterwards the views
+     * include every revision that this cluster has shown to any client.
+     */
+    @Override
+    public CompletableFuture<Long> atLeast(long revision) {
+        boolean reached = revision <= Math.max(0, records.reached());
+        return records.fresh(ReadOptions.newBuilder()
+                .setConsistency(
+                        reached
+                                ? ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
+                                : ReadConsistency.READ_CONSISTENCY_LINEARIZABLE)
+                .build());
+    }
+}

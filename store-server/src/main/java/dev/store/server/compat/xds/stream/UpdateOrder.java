@@ -1,0 +1,95 @@
+package dev.store.server.compat.xds.stream;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.VersionedResource;
+import dev.store.server.compat.xds.v3.Cluster;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Orders the updates for a proxy so that no request fails in between ("make before break"): first new clusters, then
+ * their endpoints, then the routes to them, and last the removal of old clusters.
+ */
+final class UpdateOrder {
+    private final Map<ResourceKind, AckState> ackStates;
+
+    /**
+     * Creates the ordering.
+     *
+     * @param ackStates the ACK states of one stream
+     */
+    UpdateOrder(Map<ResourceKind, AckState> ackStates) {
+        this.ackStates = ackStates;
+    }
+
+    /**
+     * Whether the client has a wildcard subscription to clusters, as opposed to requesting those that its routes name.
+     */
+    boolean hasWildcardClusters() {
+        AckState clusters = ackStates.get(ResourceKind.CLUSTER);
+        return clusters != null && clusters.isWildcard();
+    }
+
+    /**
+     * Whether routes must wait. A proxy fails calls that are routed to a cluster whose endpoints it does not know yet.
+     */
+    boolean waitsForClusters(AckState ackState) {
+        AckState clusters = ackStates.get(ResourceKind.CLUSTER);
+        if (ackState.kind() != ResourceKind.ROUTES || clusters == null || !clusters.isWildcard()) {
+            return false;
+        }
+        AckState endpoints = ackStates.get(ResourceKind.ENDPOINTS);
+        boolean requested = clusters.hasNack()
+                || (endpoints == null
+                        ? clusters.subscription().size() == 0
+                        : clusters.subscription().names().stream()
+                                .allMatch(name -> isRequested(endpoints, name) || clusters.hasRejected(name)));
+        // One route table is in flight at a time, so that a rejection is attributed to the right policies.
+        return !ackState.isSettled()
+                || !clusters.isSettled()
+                || !requested
+                || (endpoints != null && !endpoints.isSettled());
+    }
+
+    private static boolean isRequested(AckState endpoints, String cluster) {
+        Collection<String> names = endpoints.subscription().names();
+        return names.contains(cluster) || names.contains(ResourceName.encrypted(cluster));
+    }
+
+    /** Whether the proxy has accepted the newest routes, and so no longer needs the clusters of older ones. */
+    boolean hasNewestRoutes() {
+        AckState routes = ackStates.get(ResourceKind.ROUTES);
+        if (routes == null) {
+            // A client that reconnects requests all its resource types before it acknowledges any.
+            return ackStates.values().stream().allMatch(AckState::isSettled);
+        }
+        return routes.isSettled()
+                && !routes.hasNack()
+                && !routes.subscription().isDue();
+    }
+
+    /**
+     * Sends the endpoints of changed clusters again. Envoy warms a changed cluster until it gets them, even if
+     * unchanged, or for 15 s.
+     */
+    void resendEndpoints(List<VersionedResource> clusters) {
+        AckState endpoints = ackStates.get(ResourceKind.ENDPOINTS);
+        if (endpoints != null) {
+            clusters.forEach(cluster -> endpoints.subscription().resend(endpointsOf(cluster)));
+        }
+    }
+
+    private static String endpointsOf(VersionedResource cluster) {
+        try {
+            String named = Cluster.parseFrom(cluster.resource().getValue())
+                    .getEdsClusterConfig()
+                    .getServiceName();
+            return named.isEmpty() ? cluster.name() : named;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("cannot parse a cluster that this member built", e);
+        }
+    }
+}

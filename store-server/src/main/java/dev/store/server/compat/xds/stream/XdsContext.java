@@ -1,0 +1,35 @@
+package dev.store.server.compat.xds.stream;
+
+import dev.store.server.compat.xds.resource.ProxySecrets;
+import dev.store.server.compat.xds.resource.XdsResourceCache;
+import dev.store.server.core.grpc.Gate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * The collaborators that all xDS streams share.
+ *
+ * @param member the name of this member
+ * @param clockMs the wall clock, for the timestamps in listings
+ */
+public record XdsContext(
+        String member,
+        XdsResourceCache resources,
+        XdsClientRegistry registry,
+        ProxySecrets secrets,
+        NackMetrics nacks,
+        Freshness freshness,
+        Gate authorizer,
+        LongSupplier clockMs,
+        LongSupplier nanoClock) {
+    /** The freshness of this member's views. */
+    public interface Freshness {
+        /** The revision that all views have reached. */
+        long reached();
+
+        /**
+         * Completes once the views include everything that a client with this revision can have seen in this cluster.
+         */
+        CompletableFuture<Long> atLeast(long revision);
+    }
+}

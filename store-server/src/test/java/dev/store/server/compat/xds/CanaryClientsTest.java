@@ -1,0 +1,58 @@
+package dev.store.server.compat.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.client.StoreClient;
+import dev.store.api.configuration.ConfigFormat;
+import dev.store.api.configuration.Draft;
+import dev.store.api.configuration.GrayRule;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.v3.DiscoveryRequest;
+import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.testing.OneNode;
+import org.junit.jupiter.api.Test;
+
+/** Tests that clients share resources only if a canary release gives them the same policy. */
+class CanaryClientsTest extends OneNode {
+    private static final String ENTRY = "store.traffic/shop";
+
+    private ScriptedClient<DiscoveryRequest, DiscoveryResponse> subscribedClient(String id) {
+        var client = ScriptedClient.stateOfTheWorld(node().channel());
+        client.send(ScriptedClient.subscribe(ResourceKind.ROUTES, "shop").toBuilder()
+                .setNode(ScriptedClient.node(id))
+                .build());
+        return client;
+    }
+
+    private static String target(DiscoveryResponse routes) {
+        return ScriptedClient.as(RouteConfiguration.class, routes.getResources(0))
+                .getVirtualHosts(0)
+                .getRoutes(0)
+                .getRoute()
+                .getCluster();
+    }
+
+    @Test
+    void onlyTheSelectedClientGetsTheCanaryRoutesUntilAnAbort() throws Exception {
+        try (StoreClient store = StoreClient.connect(node().clientEndpoint())) {
+            var chosen = subscribedClient("chosen");
+            assertThat(target(chosen.next())).isEqualTo("shop");
+
+            store.config()
+                    .startGray(
+                            Draft.of(ENTRY, "routes: [{target: {service: next}}]")
+                                    .as(ConfigFormat.YAML),
+                            GrayRule.instances("chosen"))
+                    .join();
+            assertThat(target(chosen.next())).isEqualTo("next");
+            var other = subscribedClient("other");
+            assertThat(target(other.next())).isEqualTo("shop");
+
+            store.config().abortGray(ENTRY).join();
+            assertThat(target(chosen.next())).isEqualTo("shop");
+            chosen.disconnect();
+            other.disconnect();
+        }
+    }
+}
