@@ -22,7 +22,7 @@ public final class AccountDraft extends AccountView {
     private final String principal;
     private final Set<ByteString> seen = new HashSet<>();
     private boolean changes;
-    private @Nullable ByteString shown;
+    private @Nullable ByteString resultKey;
 
     AccountDraft(KeyspaceView view, Caller caller) {
         super(view);
@@ -67,24 +67,24 @@ public final class AccountDraft extends AccountView {
     }
 
     /** Revokes all logins of a user. */
-    void endLogins(String user) {
+    void revokeLogins(String user) {
         command.deleteAll(RecordKey.of(RecordKind.LOGIN, user));
         changes = true;
     }
 
     /** Makes the write conditional on no record of this kind having been put since the view's revision. */
-    void demandNoNew(RecordKind kind) {
+    void requireNoNew(RecordKind kind) {
         command.whenNonePutAfter(RecordKey.of(kind), revision());
     }
 
     /** Makes the result include a record as it is after the write. */
-    public void show(RecordKind kind, String name) {
-        shown = RecordKey.of(kind, name);
+    public void includeInResult(RecordKind kind, String name) {
+        resultKey = RecordKey.of(kind, name);
     }
 
     @Nullable
-    ByteString shown() {
-        return shown;
+    ByteString resultKey() {
+        return resultKey;
     }
 
     boolean hasChanges() {
@@ -92,8 +92,8 @@ public final class AccountDraft extends AccountView {
     }
 
     Command command() {
-        if (shown != null) {
-            command.thenRead(shown);
+        if (resultKey != null) {
+            command.thenRead(resultKey);
         }
         return command.build();
     }

@@ -34,17 +34,17 @@ public class AccountView {
     }
 
     /** All users, sorted by name. */
-    public List<Stored<AccessUserRecord>> users() {
+    public List<StoredAccount<AccessUserRecord>> users() {
         return all(RecordKind.USER, AccessUserRecord.parser());
     }
 
     /** All roles except the built-in ones, sorted by name. */
-    public List<Stored<AccessRoleRecord>> roles() {
+    public List<StoredAccount<AccessRoleRecord>> roles() {
         return all(RecordKind.ROLE, AccessRoleRecord.parser());
     }
 
     /** All service tokens, sorted by name. */
-    public List<Stored<AccessTokenRecord>> tokens() {
+    public List<StoredAccount<AccessTokenRecord>> tokens() {
         return all(RecordKind.TOKEN, AccessTokenRecord.parser());
     }
 
@@ -65,17 +65,17 @@ public class AccountView {
     }
 
     /** A user; null if there is none. */
-    public @Nullable Stored<AccessUserRecord> user(String name) {
+    public @Nullable StoredAccount<AccessUserRecord> user(String name) {
         return one(RecordKind.USER, name, AccessUserRecord.parser());
     }
 
     /** A role; null if there is none. */
-    public @Nullable Stored<AccessRoleRecord> role(String name) {
+    public @Nullable StoredAccount<AccessRoleRecord> role(String name) {
         return one(RecordKind.ROLE, name, AccessRoleRecord.parser());
     }
 
     /** A service token; null if there is none. */
-    public @Nullable Stored<AccessTokenRecord> token(String name) {
+    public @Nullable StoredAccount<AccessTokenRecord> token(String name) {
         return one(RecordKind.TOKEN, name, AccessTokenRecord.parser());
     }
 
@@ -83,11 +83,11 @@ public class AccountView {
         KeyRecord found = find(RecordKey.of(RecordKind.ACCESS_MODE));
         return found == null
                 ? AccessModeRecord.getDefaultInstance()
-                : Stored.of("", found, AccessModeRecord.parser()).content();
+                : StoredAccount.of("", found, AccessModeRecord.parser()).content();
     }
 
     /** The logins of a user, in key order. */
-    List<Stored<AccessLoginRecord>> logins(String user) {
+    List<StoredAccount<AccessLoginRecord>> logins(String user) {
         return scan(RecordKey.of(RecordKind.LOGIN, user), AccessLoginRecord.parser());
     }
 
@@ -97,7 +97,7 @@ public class AccountView {
         KeyRecord found = find(Logins.key(user, id));
         return found == null
                 ? null
-                : Stored.of(user, found, AccessLoginRecord.parser()).content();
+                : StoredAccount.of(user, found, AccessLoginRecord.parser()).content();
     }
 
     @Nullable
@@ -105,25 +105,25 @@ public class AccountView {
         return view.get(SCOPE.key(key), 0).orElse(null);
     }
 
-    private <T> @Nullable Stored<T> one(RecordKind kind, String name, Parser<T> parser) {
+    private <T> @Nullable StoredAccount<T> one(RecordKind kind, String name, Parser<T> parser) {
         if (name.indexOf('\0') >= 0) {
             return null;
         }
         KeyRecord found = find(RecordKey.of(kind, name));
-        return found == null ? null : Stored.of(name, found, parser);
+        return found == null ? null : StoredAccount.of(name, found, parser);
     }
 
-    private <T> List<Stored<T>> all(RecordKind kind, Parser<T> parser) {
+    private <T> List<StoredAccount<T>> all(RecordKind kind, Parser<T> parser) {
         return scan(RecordKey.of(kind), parser);
     }
 
-    private <T> List<Stored<T>> scan(ByteString prefix, Parser<T> parser) {
-        List<Stored<T>> found = new ArrayList<>();
+    private <T> List<StoredAccount<T>> scan(ByteString prefix, Parser<T> parser) {
+        List<StoredAccount<T>> found = new ArrayList<>();
         try (KeyspaceView.KeyCursor cursor = view.scan(KeyRange.prefix(SCOPE.key(prefix)), 0)) {
             while (cursor.next()) {
                 String name =
                         RecordKey.parts(ScopedKey.key(cursor.scopedKey()), 1).get(0);
-                found.add(Stored.of(name, cursor.keyRecord(), parser));
+                found.add(StoredAccount.of(name, cursor.keyRecord(), parser));
             }
         }
         return found;

@@ -31,7 +31,7 @@ public final class Accounts {
     private static final int ATTEMPTS = 20;
 
     /** How many times the feature level is polled. */
-    private static final int LOOKS = 16;
+    private static final int LEVEL_POLLS = 16;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
 
@@ -84,28 +84,28 @@ public final class Accounts {
      *
      * @param plan adds the writes to the draft, or throws; may be called several times
      */
-    public CompletableFuture<Changed> change(Caller caller, Consumer<AccountDraft> plan) {
-        Steps steps = new Steps();
+    public CompletableFuture<AccountChangeResult> change(Caller caller, Consumer<AccountDraft> plan) {
+        ContextPropagator steps = new ContextPropagator();
         return OptimisticRetry.run(
                 1 + ATTEMPTS,
-                steps.then((Integer number) -> attempt(caller, plan))::apply,
+                steps.wrap((Integer number) -> attempt(caller, plan))::apply,
                 () -> new StoreException(
                         ErrorCode.OVERLOADED,
                         "too many concurrent changes to the same user, role or token; try again"));
     }
 
-    private CompletableFuture<Optional<Changed>> attempt(Caller caller, Consumer<AccountDraft> plan) {
-        Steps steps = new Steps();
+    private CompletableFuture<Optional<AccountChangeResult>> attempt(Caller caller, Consumer<AccountDraft> plan) {
+        ContextPropagator steps = new ContextPropagator();
         return reads.large(ReadOptions.getDefaultInstance(), view -> {
                     AccountDraft draft = new AccountDraft(view, caller);
                     plan.accept(draft);
                     return new Planned(draft.command(), draft.hasChanges() ? null : unchanged(draft));
                 })
-                .thenCompose(steps.then(planned -> planned.known == null
-                        ? demandLevel(LOOKS).thenCompose(steps.then(known -> records.commit(planned.command)))
+                .thenCompose(steps.wrap(planned -> planned.known == null
+                        ? awaitFeatureLevel(LEVEL_POLLS).thenCompose(steps.wrap(known -> records.commit(planned.command)))
                         : CompletableFuture.completedFuture(planned.known)))
                 .thenApply(result -> result.getTxn().getSucceeded()
-                        ? Optional.of(new Changed(result.getRevision(), shown(result.getTxn())))
+                        ? Optional.of(new AccountChangeResult(result.getRevision(), shown(result.getTxn())))
                         : Optional.empty());
     }
 
@@ -120,7 +120,7 @@ public final class Accounts {
     private static CommandResult unchanged(AccountDraft draft) {
         CommandResult.Builder result = CommandResult.newBuilder().setRevision(draft.revision());
         TxnResult.Builder txn = result.getTxnBuilder().setSucceeded(true);
-        ByteString key = draft.shown();
+        ByteString key = draft.resultKey();
         KeyRecord found = key == null ? null : draft.find(key);
         if (key != null && found != null) {
             txn.addResultsBuilder().getRangeBuilder().addEntries(found.toKeyValue(key, true));
@@ -141,7 +141,7 @@ public final class Accounts {
      * Waits until all members support access control, because older members would not enforce it. In a new cluster it
      * takes a moment until all versions are known.
      */
-    private CompletableFuture<?> demandLevel(int looks) {
+    private CompletableFuture<?> awaitFeatureLevel(int looks) {
         if (replica.featureLevel() >= FeatureLevel.ACCESS) {
             return CompletableFuture.completedFuture(null);
         }
@@ -152,6 +152,6 @@ public final class Accounts {
                             + " version; see \"store status\")");
         }
         // A new feature level takes effect with the next log entry, and an idle cluster writes none.
-        return records.commit(RecordCommand.by(JOB).build()).thenComposeAsync(done -> demandLevel(looks - 1), LATER);
+        return records.commit(RecordCommand.by(JOB).build()).thenComposeAsync(done -> awaitFeatureLevel(looks - 1), LATER);
     }
 }

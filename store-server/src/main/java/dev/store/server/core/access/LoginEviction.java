@@ -39,21 +39,21 @@ final class LoginEviction {
      * @param lastUsedMs when a login was last used, by its id; 0 if that is not known
      */
     static List<Long> choose(
-            List<Stored<AccessLoginRecord>> logins,
+            List<StoredAccount<AccessLoginRecord>> logins,
             String origin,
             int userLimit,
             LongUnaryOperator lastUsedMs,
             long nowMs) {
         List<Long> evicted = new ArrayList<>();
-        List<Stored<AccessLoginRecord>> live = new ArrayList<>();
-        for (Stored<AccessLoginRecord> login : logins) {
+        List<StoredAccount<AccessLoginRecord>> live = new ArrayList<>();
+        for (StoredAccount<AccessLoginRecord> login : logins) {
             if (login.content().getExpiresAtMs() > nowMs) {
                 live.add(login);
             } else if (evicted.size() < MAX_EXPIRED) {
                 evicted.add(id(login));
             }
         }
-        List<Stored<AccessLoginRecord>> own = live.stream()
+        List<StoredAccount<AccessLoginRecord>> own = live.stream()
                 .filter(login -> login.content().getOrigin().equals(origin))
                 .toList();
         if (own.size() >= Limits.LOGINS_PER_USER && !SharedLogins.isShared(origin)) {
@@ -65,17 +65,17 @@ final class LoginEviction {
     }
 
     /** The least recently used login of the origin that has the most. */
-    private static long victim(List<Stored<AccessLoginRecord>> logins, LongUnaryOperator lastUsedMs) {
+    private static long victim(List<StoredAccount<AccessLoginRecord>> logins, LongUnaryOperator lastUsedMs) {
         Map<String, Long> perOrigin = logins.stream()
                 .collect(Collectors.groupingBy(login -> login.content().getOrigin(), Collectors.counting()));
         return id(Collections.min(
                 logins,
-                Comparator.<Stored<AccessLoginRecord>>comparingLong(
+                Comparator.<StoredAccount<AccessLoginRecord>>comparingLong(
                                 login -> -perOrigin.getOrDefault(login.content().getOrigin(), 0L))
                         .thenComparingLong(login -> Math.max(login.createdAtMs(), lastUsedMs.applyAsLong(id(login))))));
     }
 
-    private static long id(Stored<AccessLoginRecord> login) {
+    private static long id(StoredAccount<AccessLoginRecord> login) {
         return Credential.id(login.content().getHash());
     }
 }

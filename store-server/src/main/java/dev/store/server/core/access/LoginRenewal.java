@@ -27,7 +27,7 @@ public final class LoginRenewal {
     public static final Duration INTERVAL = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginRenewal.class);
-    private static final long LIFE_MS = Logins.DEFAULT_LIFE.toMillis();
+    private static final long LIFE_MS = Logins.DEFAULT_LIFETIME.toMillis();
 
     /** Longer than the interval, so that a failed renewal is tried again. */
     private static final long RECENT_MS = 3 * INTERVAL.toMillis();

@@ -20,14 +20,14 @@ import java.util.concurrent.CompletableFuture;
 /** Handles logins, logouts and password changes. A login exchanges a password for a token that expires. */
 public final class Logins {
     /** The lifetime of a login if the caller requests none. */
-    public static final Duration DEFAULT_LIFE = Duration.ofHours(12);
+    public static final Duration DEFAULT_LIFETIME = Duration.ofHours(12);
 
     /** Logging in needs no permission, so the member writes the login record as a system job. */
     static final Caller JOB = Caller.job("login");
 
     private final Accounts accounts;
     private final Replica replica;
-    private final LoginPace pace = new LoginPace(System::nanoTime);
+    private final LoginThrottle throttle = new LoginThrottle(System::nanoTime);
 
     /**
      * A new login token. It is returned only once.
@@ -51,7 +51,7 @@ public final class Logins {
      * Logs a user in.
      *
      * @param caller the caller that wants to authenticate as this user
-     * @param life the lifetime of the token; zero means {@link #DEFAULT_LIFE}
+     * @param life the lifetime of the token; zero means {@link #DEFAULT_LIFETIME}
      */
     public CompletableFuture<Login> login(Caller caller, String user, String password, Duration life) {
         try {
@@ -66,13 +66,13 @@ public final class Logins {
      *
      * @param caller the caller that claims to be this user
      */
-    public CompletableFuture<Changed> changePassword(Caller caller, String user, String password, String next) {
-        String acceptable = AccountRules.password(next);
-        return proved(caller.address(), user, password)
+    public CompletableFuture<AccountChangeResult> changePassword(Caller caller, String user, String password, String next) {
+        String acceptable = AccountValidation.password(next);
+        return verifyPassword(caller.address(), user, password)
                 .thenCompose(stored -> accounts.passwords().hash(acceptable).thenCompose(hash -> {
                     UserChange change = new UserChange(user, false, hash, List.of(), List.of());
                     return accounts.change(JOB, draft -> {
-                        demandUnchanged(draft, user, stored);
+                        requirePasswordUnchanged(draft, user, stored);
                         change.accept(draft);
                     });
                 }));
@@ -80,35 +80,35 @@ public final class Logins {
 
     private CompletableFuture<Login> checked(Caller caller, String user, String password, Duration life) {
         long lifeMs = (life.isZero()
-                        ? DEFAULT_LIFE
-                        : AccountRules.life(life.toMillis(), Limits.LOGIN_TTL_MIN, Limits.LOGIN_TTL_MAX))
+                        ? DEFAULT_LIFETIME
+                        : AccountValidation.lifetime(life.toMillis(), Limits.LOGIN_TTL_MIN, Limits.LOGIN_TTL_MAX))
                 .toMillis();
         String origin = caller.via() + " " + caller.address();
-        return proved(caller.address(), user, password).thenCompose(stored -> record(user, stored, lifeMs, origin));
+        return verifyPassword(caller.address(), user, password).thenCompose(stored -> record(user, stored, lifeMs, origin));
     }
 
     /** Verifies a password and returns its stored hash. Fails if the password is wrong. */
-    CompletableFuture<String> proved(String address, String user, String password) {
+    CompletableFuture<String> verifyPassword(String address, String user, String password) {
         if (user.length() > Limits.USER_NAME_CHARACTERS || password.length() > Limits.PASSWORD_BYTES_MAX) {
             // No user or password is this long, and the throttle must not store large names.
-            throw wrong();
+            throw wrongCredentials();
         }
-        pace.begin(user, address);
-        Steps steps = new Steps();
+        throttle.begin(user, address);
+        ContextPropagator steps = new ContextPropagator();
         return accounts.read(view -> passwordHash(view, user)).thenCompose(stored -> accounts.passwords()
-                .isRight(user, password, stored)
-                .thenCompose(steps.then(right -> {
+                .verify(user, password, stored)
+                .thenCompose(steps.wrap(right -> {
                     if (!right) {
-                        pace.wrong(user, address);
-                        throw wrong();
+                        throttle.wrong(user, address);
+                        throw wrongCredentials();
                     }
-                    pace.right(user, address);
+                    throttle.recordSuccess(user, address);
                     return CompletableFuture.completedFuture(stored);
                 })));
     }
 
     /** Revokes the login that the caller authenticated with. Does nothing for other kinds of credential. */
-    public CompletableFuture<Changed> logout(Caller caller) {
+    public CompletableFuture<AccountChangeResult> logout(Caller caller) {
         return accounts.change(JOB, draft -> {
             if (caller.credential() != 0 && draft.user(caller.principal()) != null) {
                 draft.delete(key(caller.principal(), caller.credential()));
@@ -117,10 +117,10 @@ public final class Logins {
     }
 
     CompletableFuture<Login> record(String user, String stored, long lifeMs, String origin) {
-        String token = Secret.ofLogin();
+        String token = TokenSecrets.ofLogin();
         Credential credential = new Credential(user, Gate.hash(token), System.currentTimeMillis() + lifeMs);
         return accounts.change(JOB, draft -> {
-                    demandUnchanged(draft, user, stored);
+                    requirePasswordUnchanged(draft, user, stored);
                     makeRoom(draft, user, origin);
                     draft.put(
                             key(user, credential.id()),
@@ -146,9 +146,9 @@ public final class Logins {
         evicted.forEach(id -> draft.delete(key(user, id)));
     }
 
-    private static void demandUnchanged(AccountDraft draft, String user, String stored) {
+    private static void requirePasswordUnchanged(AccountDraft draft, String user, String stored) {
         if (!passwordHash(draft, user).equals(stored)) {
-            throw wrong();
+            throw wrongCredentials();
         }
     }
 
@@ -157,11 +157,11 @@ public final class Logins {
     }
 
     private static String passwordHash(AccountView view, String user) {
-        Stored<AccessUserRecord> found = view.user(user);
+        StoredAccount<AccessUserRecord> found = view.user(user);
         return found == null ? "" : found.content().getPasswordHash();
     }
 
-    private static StoreException wrong() {
+    private static StoreException wrongCredentials() {
         return new StoreException(
                 ErrorCode.UNAUTHENTICATED, "user or password: wrong (expected: an existing user and its password)");
     }

@@ -48,7 +48,7 @@ final class PasswordHash {
     }
 
     /** A dummy hash that matches no password, but takes as long to verify as a real one. */
-    static PasswordHash ofNobody() {
+    static PasswordHash dummy() {
         return new PasswordHash(MEMORY_KIB, PASSES, new byte[SALT_BYTES], new byte[HASH_BYTES]);
     }
 
@@ -67,7 +67,7 @@ final class PasswordHash {
     }
 
     /** Verifies a password. This is slow and allocates several megabytes. */
-    boolean isOf(String password) {
+    boolean matches(String password) {
         return MessageDigest.isEqual(hash, hash(password, memoryKib, passes, salt));
     }
 

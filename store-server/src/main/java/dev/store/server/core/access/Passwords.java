@@ -18,15 +18,15 @@ import java.util.function.Supplier;
  * its use of memory and CPU.
  */
 public final class Passwords {
-    private static final int AT_ONCE =
+    private static final int THREADS =
             Math.min(2, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
     /** A full queue drains within a few seconds. */
     private static final int QUEUE = 100;
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            AT_ONCE,
-            AT_ONCE,
+            THREADS,
+            THREADS,
             10,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE),
@@ -58,7 +58,7 @@ public final class Passwords {
      * @param stored the hash; empty if there is none, which takes equally long so that timing does not reveal which
      *     users exist
      */
-    public CompletableFuture<Boolean> isRight(String user, String password, String stored) {
+    public CompletableFuture<Boolean> verify(String user, String password, String stored) {
         if (!stored.isEmpty() && recent.contains(stored, password)) {
             return CompletableFuture.completedFuture(true);
         }
@@ -69,8 +69,8 @@ public final class Passwords {
 
     private CompletableFuture<Boolean> check(String password, String stored) {
         return submit(() -> {
-            PasswordHash hash = stored.isEmpty() ? PasswordHash.ofNobody() : PasswordHash.parse(stored);
-            boolean right = hash.isOf(password);
+            PasswordHash hash = stored.isEmpty() ? PasswordHash.dummy() : PasswordHash.parse(stored);
+            boolean right = hash.matches(password);
             if (right) {
                 recent.add(stored, password);
             }

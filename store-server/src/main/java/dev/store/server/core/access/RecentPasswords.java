@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
  * logins of a fleet cost one slow hash, while every wrong guess pays the full cost.
  */
 final class RecentPasswords {
-    private static final int MOST = 1_000;
+    private static final int MAX_ENTRIES = 1_000;
     private static final String MAC = "HmacSHA256";
 
     private final SecretKeySpec key;
@@ -25,7 +25,7 @@ final class RecentPasswords {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, byte[]> eldest) {
-            return size() > MOST;
+            return size() > MAX_ENTRIES;
         }
     };
 

@@ -16,7 +16,7 @@ public final class RecoveryToken implements Consumer<AccountDraft> {
     public static final Duration LIFETIME = Duration.ofHours(1);
 
     private final String name;
-    private final String secret = Secret.ofService();
+    private final String secret = TokenSecrets.ofService();
 
     public RecoveryToken(String member) {
         this.name = "recovery:" + member;

@@ -24,7 +24,7 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
         implements Consumer<AccountDraft> {
 
     public RoleChange {
-        AccountRules.name("role", name);
+        AccountValidation.name("role", name);
         if (BuiltInRoles.all().containsKey(name)) {
             throw builtIn(name);
         }
@@ -36,7 +36,7 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
             List<Grant> after = new ArrayList<>(before);
             for (Grant grant : remove) {
                 if (!after.remove(grant)) {
-                    throw AccountRules.invalid(
+                    throw AccountValidation.invalid(
                             "remove_grants",
                             "a grant that the role does not have",
                             "grants exactly as they were added");
@@ -53,27 +53,27 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
 
     @Override
     public void accept(AccountDraft draft) {
-        Stored<AccessRoleRecord> found = draft.role(name);
+        StoredAccount<AccessRoleRecord> found = draft.role(name);
         if (create && found != null) {
-            throw AccountRules.roleExists(name);
+            throw AccountValidation.roleExists(name);
         }
         if (!create && found == null) {
-            throw AccountRules.noRole(name);
+            throw AccountValidation.roleNotFound(name);
         }
         if (create) {
-            AccountRules.demandFew("roles", draft.roles().size() + 1, Limits.ROLES);
+            AccountValidation.requireAtMost("roles", draft.roles().size() + 1, Limits.ROLES);
         }
         AccessRoleRecord before = found == null ? AccessRoleRecord.getDefaultInstance() : found.content();
         AccessRoleRecord after = AccessRoleRecord.newBuilder()
                 .addAllGrants(grants.apply(before.getGrantsList()))
                 .build();
-        after.getGrantsList().forEach(AccountRules::grant);
-        AccountRules.demandFew("grants of a role", after.getGrantsCount(), Limits.GRANTS_PER_ROLE);
-        AccountRules.demandFew("bytes of a role", after.getSerializedSize(), Limits.ROLE_BYTES);
+        after.getGrantsList().forEach(AccountValidation::grant);
+        AccountValidation.requireAtMost("grants of a role", after.getGrantsCount(), Limits.GRANTS_PER_ROLE);
+        AccountValidation.requireAtMost("bytes of a role", after.getSerializedSize(), Limits.ROLE_BYTES);
         if (found == null || !after.equals(before)) {
             draft.put(RecordKind.ROLE, name, after);
         }
-        draft.show(RecordKind.ROLE, name);
+        draft.includeInResult(RecordKind.ROLE, name);
     }
 
     static StoreException builtIn(String name) {

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RoleDeletion {
     /** Keeps one transaction far below the size limit of a log entry. */
-    private static final int AT_ONCE = 200;
+    private static final int BATCH_SIZE = 200;
 
     private final Accounts accounts;
     private final Caller caller;
@@ -28,42 +28,42 @@ public final class RoleDeletion {
     }
 
     /** Runs the deletion, in several transactions if necessary. */
-    public CompletableFuture<Changed> run() {
+    public CompletableFuture<AccountChangeResult> run() {
         if (BuiltInRoles.all().containsKey(role)) {
             throw RoleChange.builtIn(role);
         }
         return accounts.change(caller, this::step)
-                .thenCompose(changed -> changed.shown() == null ? CompletableFuture.completedFuture(changed) : run());
+                .thenCompose(changed -> changed.account() == null ? CompletableFuture.completedFuture(changed) : run());
     }
 
     /** Plans one transaction. Its result includes the role if the role still exists afterwards. */
     private void step(AccountDraft draft) {
         if (draft.role(role) == null) {
-            throw AccountRules.noRole(role);
+            throw AccountValidation.roleNotFound(role);
         }
-        List<Runnable> takeAway = new ArrayList<>();
-        for (Stored<AccessUserRecord> user : draft.users()) {
+        List<Runnable> unassignments = new ArrayList<>();
+        for (StoredAccount<AccessUserRecord> user : draft.users()) {
             if (user.content().getRolesList().contains(role)) {
-                takeAway.add(() -> takeFromUser(draft, user.name()));
+                unassignments.add(() -> unassignFromUser(draft, user.name()));
             }
         }
-        for (Stored<AccessTokenRecord> token : draft.tokens()) {
+        for (StoredAccount<AccessTokenRecord> token : draft.tokens()) {
             if (token.content().getRolesList().contains(role)) {
-                takeAway.add(() -> takeFromToken(draft, token.name()));
+                unassignments.add(() -> unassignFromToken(draft, token.name()));
             }
         }
-        takeAway.stream().limit(AT_ONCE).forEach(Runnable::run);
-        if (takeAway.size() > AT_ONCE) {
-            draft.show(RecordKind.ROLE, role);
+        unassignments.stream().limit(BATCH_SIZE).forEach(Runnable::run);
+        if (unassignments.size() > BATCH_SIZE) {
+            draft.includeInResult(RecordKind.ROLE, role);
             return;
         }
-        draft.demandNoNew(RecordKind.USER);
-        draft.demandNoNew(RecordKind.TOKEN);
+        draft.requireNoNew(RecordKind.USER);
+        draft.requireNoNew(RecordKind.TOKEN);
         draft.delete(RecordKind.ROLE, role);
     }
 
-    private void takeFromUser(AccountDraft draft, String name) {
-        Stored<AccessUserRecord> user = draft.user(name);
+    private void unassignFromUser(AccountDraft draft, String name) {
+        StoredAccount<AccessUserRecord> user = draft.user(name);
         if (user != null) {
             draft.put(
                     RecordKind.USER,
@@ -75,8 +75,8 @@ public final class RoleDeletion {
         }
     }
 
-    private void takeFromToken(AccountDraft draft, String name) {
-        Stored<AccessTokenRecord> token = draft.token(name);
+    private void unassignFromToken(AccountDraft draft, String name) {
+        StoredAccount<AccessTokenRecord> token = draft.token(name);
         if (token != null) {
             draft.put(
                     RecordKind.TOKEN,

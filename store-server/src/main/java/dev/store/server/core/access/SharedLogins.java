@@ -53,7 +53,7 @@ public final class SharedLogins {
     /** Checks a password, and returns a token of its user. */
     public CompletableFuture<String> token(Caller caller, String user, String password) {
         return CompletableFuture.completedFuture(caller.address())
-                .thenCompose(address -> logins.proved(address, user, password))
+                .thenCompose(address -> logins.verifyPassword(address, user, password))
                 .thenCompose(hash -> login(caller, user, hash))
                 .thenApply(Logins.Login::token);
     }
@@ -70,7 +70,7 @@ public final class SharedLogins {
         // Other clients wait for this login too, so it must not depend on this caller's deadline.
         var unused = CompletableFuture.completedFuture(ORIGIN_PREFIX + caller.address())
                 .thenComposeAsync(
-                        origin -> logins.record(user, passwordHash, Logins.DEFAULT_LIFE.toMillis(), origin),
+                        origin -> logins.record(user, passwordHash, Logins.DEFAULT_LIFETIME.toMillis(), origin),
                         Context.ROOT::run)
                 .whenComplete((login, failure) -> {
                     if (failure == null) {

@@ -25,9 +25,9 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
     private static final Duration LONGEST = Duration.ofDays(3_650);
 
     public TokenCreation {
-        AccountRules.name("token", name);
-        roles = AccountRules.ordered(roles);
-        AccountRules.demandFew("roles of a token", roles.size(), Limits.ROLES_PER_USER);
+        AccountValidation.name("token", name);
+        roles = AccountValidation.ordered(roles);
+        AccountValidation.requireAtMost("roles of a token", roles.size(), Limits.ROLES_PER_USER);
     }
 
     @Override
@@ -38,8 +38,8 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
                     "token: " + PrintableText.of(name)
                             + " already exists (expected: another name; or revoke the existing token first)");
         }
-        AccountRules.demandFew("tokens", draft.tokens().size() + 1, Limits.TOKENS);
-        roles.forEach(role -> AccountRules.demandRole(draft, role));
+        AccountValidation.requireAtMost("tokens", draft.tokens().size() + 1, Limits.TOKENS);
+        roles.forEach(role -> AccountValidation.requireRole(draft, role));
         draft.put(
                 RecordKind.TOKEN,
                 name,
@@ -49,7 +49,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
                         .setExpiresAtMs(expiresAtMs)
                         .setCreatedBy(draft.principal())
                         .build());
-        draft.show(RecordKind.TOKEN, name);
+        draft.includeInResult(RecordKind.TOKEN, name);
     }
 
     /** The expiry time of a token that is created now. A TTL of 0 gives 0, which means never. */
@@ -57,7 +57,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
         return ttlMs == 0
                 ? 0
                 : System.currentTimeMillis()
-                        + AccountRules.life(ttlMs, Limits.LOGIN_TTL_MIN, LONGEST)
+                        + AccountValidation.lifetime(ttlMs, Limits.LOGIN_TTL_MIN, LONGEST)
                                 .toMillis();
     }
 
@@ -65,7 +65,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
     public static Consumer<AccountDraft> revocation(String name) {
         return draft -> {
             if (draft.token(name) == null) {
-                throw AccountRules.noToken(name);
+                throw AccountValidation.tokenNotFound(name);
             }
             draft.delete(RecordKind.TOKEN, name);
         };

@@ -25,52 +25,52 @@ public record UserChange(
         implements Consumer<AccountDraft> {
 
     public UserChange {
-        AccountRules.userName(name);
+        AccountValidation.userName(name);
         addRoles = List.copyOf(addRoles);
         removeRoles = List.copyOf(removeRoles);
     }
 
     @Override
     public void accept(AccountDraft draft) {
-        Stored<AccessUserRecord> found = draft.user(name);
+        StoredAccount<AccessUserRecord> found = draft.user(name);
         if (create && found != null) {
             throw new StoreException(
                     ErrorCode.USER_EXISTS,
                     "user: " + PrintableText.of(name) + " already exists (expected: another name)");
         }
         if (!create && found == null) {
-            throw AccountRules.noUser(name);
+            throw AccountValidation.userNotFound(name);
         }
         if (create) {
-            AccountRules.demandFew("users", draft.users().size() + 1, Limits.USERS);
+            AccountValidation.requireAtMost("users", draft.users().size() + 1, Limits.USERS);
         }
         AccessUserRecord before = found == null ? AccessUserRecord.getDefaultInstance() : found.content();
         TreeSet<String> roles = new TreeSet<>(before.getRolesList());
         for (String role : addRoles) {
-            AccountRules.demandRole(draft, role);
+            AccountValidation.requireRole(draft, role);
             roles.add(role);
         }
         removeRoles.forEach(roles::remove);
-        AccountRules.demandFew("roles of a user", roles.size(), Limits.ROLES_PER_USER);
+        AccountValidation.requireAtMost("roles of a user", roles.size(), Limits.ROLES_PER_USER);
         AccessUserRecord.Builder after = before.toBuilder().clearRoles().addAllRoles(roles);
         if (passwordHash != null) {
             after.setPasswordHash(passwordHash);
-            draft.endLogins(name);
+            draft.revokeLogins(name);
         }
         if (found == null || !after.build().equals(before)) {
             draft.put(RecordKind.USER, name, after.build());
         }
-        draft.show(RecordKind.USER, name);
+        draft.includeInResult(RecordKind.USER, name);
     }
 
     /** Deletes a user with its logins. */
     public static Consumer<AccountDraft> deletion(String name) {
         return draft -> {
             if (draft.user(name) == null) {
-                throw AccountRules.noUser(name);
+                throw AccountValidation.userNotFound(name);
             }
             draft.delete(RecordKind.USER, name);
-            draft.endLogins(name);
+            draft.revokeLogins(name);
         };
     }
 }

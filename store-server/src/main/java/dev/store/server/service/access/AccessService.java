@@ -39,13 +39,13 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
-import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.AccountValidation;
 import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.ModeChange;
 import dev.store.server.core.access.RoleChange;
 import dev.store.server.core.access.RoleDeletion;
-import dev.store.server.core.access.Secret;
 import dev.store.server.core.access.TokenCreation;
+import dev.store.server.core.access.TokenSecrets;
 import dev.store.server.core.access.UserChange;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
@@ -166,7 +166,7 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<SetAccessModeResponse> setMode(Caller caller, SetAccessModeRequest request) {
         if (request.getMode() == AccessMode.UNRECOGNIZED) {
-            throw AccountRules.invalid("mode", String.valueOf(request.getModeValue()), "OFF, OBSERVE or ENFORCE");
+            throw AccountValidation.invalid("mode", String.valueOf(request.getModeValue()), "OFF, OBSERVE or ENFORCE");
         }
         return accounts.change(caller, new ModeChange(request.getMode()))
                 .thenApply(changed -> SetAccessModeResponse.newBuilder()
@@ -184,19 +184,19 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<ChangeUserResponse> changeUser(Caller caller, ChangeUserRequest request) {
         if (request.hasPassword() && request.getNoPassword()) {
-            throw AccountRules.invalid("no_password", "true", "false when a password is set");
+            throw AccountValidation.invalid("no_password", "true", "false when a password is set");
         }
         // Validate the rest of the request before the slow password hash.
         UserChange change = change(request, request.getNoPassword() ? "" : null);
         CompletableFuture<UserChange> whole = request.hasPassword()
                 ? accounts.passwords()
-                        .hash(AccountRules.password(request.getPassword()))
+                        .hash(AccountValidation.password(request.getPassword()))
                         .thenApply(hash -> change(request, hash))
                 : CompletableFuture.completedFuture(change);
         return whole.thenCompose(user -> accounts.change(caller, user))
                 .thenApply(changed -> ChangeUserResponse.newBuilder()
                         .setHeader(headers.at(changed.revision()))
-                        .setUser(Shown.user(changed.shown(AccessUserRecord.parser())))
+                        .setUser(Shown.user(changed.account(AccessUserRecord.parser())))
                         .build());
     }
 
@@ -227,7 +227,7 @@ final class AccessService implements BindableService {
                 request.getName(), request.getCreate(), request.getAddGrantsList(), request.getRemoveGrantsList());
         return accounts.change(caller, change).thenApply(changed -> ChangeRoleResponse.newBuilder()
                 .setHeader(headers.at(changed.revision()))
-                .setRole(Shown.role(changed.shown(AccessRoleRecord.parser())))
+                .setRole(Shown.role(changed.account(AccessRoleRecord.parser())))
                 .build());
     }
 
@@ -248,13 +248,13 @@ final class AccessService implements BindableService {
     }
 
     private CompletableFuture<CreateTokenResponse> createToken(Caller caller, CreateTokenRequest request) {
-        String secret = Secret.ofService();
+        String secret = TokenSecrets.ofService();
         TokenCreation creation = new TokenCreation(
                 request.getName(), request.getRolesList(), TokenCreation.expiry(request.getTtlMs()), secret);
         return accounts.change(caller, creation).thenApply(changed -> CreateTokenResponse.newBuilder()
                 .setHeader(headers.at(changed.revision()))
                 .setSecret(secret)
-                .setToken(Shown.token(changed.shown(AccessTokenRecord.parser())))
+                .setToken(Shown.token(changed.account(AccessTokenRecord.parser())))
                 .build());
     }
 

@@ -7,14 +7,14 @@ import dev.store.raft.access.BuiltInRoles;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
-import dev.store.server.core.access.Stored;
+import dev.store.server.core.access.StoredAccount;
 import java.util.List;
 
 /** Converts stored users, roles and tokens to their API messages, without the hashes. */
 final class Shown {
     private Shown() {}
 
-    static AccessUser user(Stored<AccessUserRecord> user) {
+    static AccessUser user(StoredAccount<AccessUserRecord> user) {
         return AccessUser.newBuilder()
                 .setName(user.name())
                 .addAllRoles(user.content().getRolesList())
@@ -24,7 +24,7 @@ final class Shown {
                 .build();
     }
 
-    static AccessRole role(Stored<AccessRoleRecord> role) {
+    static AccessRole role(StoredAccount<AccessRoleRecord> role) {
         return AccessRole.newBuilder()
                 .setName(role.name())
                 .addAllGrants(role.content().getGrantsList())
@@ -41,7 +41,7 @@ final class Shown {
                 .toList();
     }
 
-    static AccessToken token(Stored<AccessTokenRecord> token) {
+    static AccessToken token(StoredAccount<AccessTokenRecord> token) {
         return AccessToken.newBuilder()
                 .setName(token.name())
                 .addAllRoles(token.content().getRolesList())

@@ -16,7 +16,7 @@ import dev.store.raft.access.HeldGrant;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.AccountValidation;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Headers;
 import java.util.List;
@@ -79,10 +79,10 @@ final class Who {
         AccessKind kind = request.getKind();
         AccessAction action = request.getAction();
         if (kind == AccessKind.ACCESS_KIND_UNSPECIFIED || kind == AccessKind.UNRECOGNIZED) {
-            throw AccountRules.invalid("kind", String.valueOf(request.getKindValue()), "a kind such as KEYS");
+            throw AccountValidation.invalid("kind", String.valueOf(request.getKindValue()), "a kind such as KEYS");
         }
         if (action == AccessAction.ACCESS_ACTION_UNSPECIFIED || action == AccessAction.UNRECOGNIZED) {
-            throw AccountRules.invalid("action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
+            throw AccountValidation.invalid("action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
         }
         return kind == AccessKind.ACCESS_KIND_CLUSTER || kind == AccessKind.ACCESS_KIND_ACCESS
                 ? RequiredPermission.of(kind, action)
@@ -105,7 +105,7 @@ final class Who {
     /** Fails unless the principal exists. The anonymous user needs no record. */
     private static void demandKnown(AccessTable table, String principal) {
         if (principal.startsWith(AccessTable.PROVIDER_PREFIX)) {
-            throw AccountRules.invalid(
+            throw AccountValidation.invalid(
                     "principal",
                     PrintableText.of(principal),
                     "a user or a token; the roles of an identity provider's principal depend on its"
@@ -114,10 +114,10 @@ final class Who {
         if (principal.startsWith(AccessTable.TOKEN_PREFIX)) {
             String token = principal.substring(AccessTable.TOKEN_PREFIX.length());
             if (!table.tokens().containsKey(token)) {
-                throw AccountRules.noToken(token);
+                throw AccountValidation.tokenNotFound(token);
             }
         } else if (!principal.equals(AccessTable.ANONYMOUS) && !table.users().containsKey(principal)) {
-            throw AccountRules.noUser(principal);
+            throw AccountValidation.userNotFound(principal);
         }
     }
 }

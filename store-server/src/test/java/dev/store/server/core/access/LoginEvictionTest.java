@@ -15,7 +15,7 @@ class LoginEvictionTest {
     private static final long NOW = 5_000;
     private static final String JOB = "store.v1 10.0.0.2";
 
-    private final List<Stored<AccessLoginRecord>> logins = new ArrayList<>();
+    private final List<StoredAccount<AccessLoginRecord>> logins = new ArrayList<>();
 
     @Test
     void aJobEvictsItsOwnLoginsAndNotAnIdleOneOfAnotherOrigin() {
@@ -75,6 +75,6 @@ class LoginEvictionTest {
                 .setOrigin(origin)
                 .setExpiresAtMs(expiresAtMs)
                 .build();
-        logins.add(new Stored<>("alice", login, id, id));
+        logins.add(new StoredAccount<>("alice", login, id, id));
     }
 }

@@ -116,7 +116,7 @@ class SharedLoginsTest extends OneNode {
     }
 
     @Test
-    void aHeldLoginEndsWithItsUser() {
+    void aHeldLoginIsRevokedWithItsUser() {
         String token = token();
         Runnable release = renewal.hold(token);
 

@@ -38,11 +38,11 @@ import dev.store.server.compat.etcd.v3.AuthenticateRequest;
 import dev.store.server.compat.etcd.v3.AuthenticateResponse;
 import dev.store.server.compat.etcd.v3.ResponseHeader;
 import dev.store.server.core.access.AccountDraft;
-import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.AccountValidation;
 import dev.store.server.core.access.AccountView;
 import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.ModeChange;
-import dev.store.server.core.access.Stored;
+import dev.store.server.core.access.StoredAccount;
 import dev.store.server.core.access.UserChange;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.Rule;
@@ -108,7 +108,7 @@ public final class EtcdAuth implements BindableService {
 
     private CompletableFuture<AuthEnableResponse> enable(Caller caller, AuthEnableRequest request) {
         Consumer<AccountDraft> plan = draft -> {
-            Stored<AccessUserRecord> root = draft.user(RoleNames.ROOT);
+            StoredAccount<AccessUserRecord> root = draft.user(RoleNames.ROOT);
             if (root == null) {
                 throw EtcdErrors.rootUserMissing();
             }
@@ -184,7 +184,7 @@ public final class EtcdAuth implements BindableService {
         if (request.getName().isEmpty()) {
             throw EtcdErrors.userNameEmpty();
         }
-        AccountRules.name("user", request.getName());
+        AccountValidation.name("user", request.getName());
         CompletableFuture<String> hash = hash(request.getOptions().getNoPassword() ? "" : request.getPassword());
         return hash.thenCompose(password -> change(
                 caller,
@@ -210,7 +210,7 @@ public final class EtcdAuth implements BindableService {
     private CompletableFuture<String> hash(String password) {
         return password.isEmpty()
                 ? CompletableFuture.completedFuture("")
-                : accounts.passwords().hash(AccountRules.password(password, 1));
+                : accounts.passwords().hash(AccountValidation.password(password, 1));
     }
 
     private CompletableFuture<AuthUserGrantRoleResponse> grantRole(Caller caller, AuthUserGrantRoleRequest request) {
@@ -225,7 +225,7 @@ public final class EtcdAuth implements BindableService {
     private static Consumer<AccountDraft> changeOf(String user, @Nullable String hash, @Nullable String role) {
         return draft -> {
             if (draft.user(user) == null) {
-                throw AccountRules.noUser(user);
+                throw AccountValidation.userNotFound(user);
             }
             new UserChange(user, false, hash, role == null ? List.of() : List.of(role), List.of()).accept(draft);
         };
@@ -237,7 +237,7 @@ public final class EtcdAuth implements BindableService {
             throw EtcdErrors.invalidManagement();
         }
         Consumer<AccountDraft> plan = draft -> {
-            Stored<AccessUserRecord> user = found(draft, request.getName());
+            StoredAccount<AccessUserRecord> user = found(draft, request.getName());
             if (!user.content().getRolesList().contains(role)) {
                 throw EtcdErrors.roleNotGranted();
             }
@@ -267,15 +267,15 @@ public final class EtcdAuth implements BindableService {
 
     private CompletableFuture<AuthUserListResponse> list(Caller caller, AuthUserListRequest request) {
         return accounts.read(view -> AuthUserListResponse.newBuilder()
-                .addAllUsers(view.users().stream().map(Stored::name).toList())
+                .addAllUsers(view.users().stream().map(StoredAccount::name).toList())
                 .setHeader(headers.at(view.revision()))
                 .build());
     }
 
-    private static Stored<AccessUserRecord> found(AccountView view, String name) {
-        Stored<AccessUserRecord> user = view.user(name);
+    private static StoredAccount<AccessUserRecord> found(AccountView view, String name) {
+        StoredAccount<AccessUserRecord> user = view.user(name);
         if (user == null) {
-            throw AccountRules.noUser(name);
+            throw AccountValidation.userNotFound(name);
         }
         return user;
     }

@@ -24,14 +24,14 @@ import dev.store.server.compat.etcd.v3.AuthRoleListResponse;
 import dev.store.server.compat.etcd.v3.AuthRoleRevokePermissionRequest;
 import dev.store.server.compat.etcd.v3.AuthRoleRevokePermissionResponse;
 import dev.store.server.compat.etcd.v3.Permission;
+import dev.store.server.core.access.AccountChangeResult;
 import dev.store.server.core.access.AccountDraft;
-import dev.store.server.core.access.AccountRules;
+import dev.store.server.core.access.AccountValidation;
 import dev.store.server.core.access.AccountView;
 import dev.store.server.core.access.Accounts;
-import dev.store.server.core.access.Changed;
 import dev.store.server.core.access.RoleChange;
 import dev.store.server.core.access.RoleDeletion;
-import dev.store.server.core.access.Stored;
+import dev.store.server.core.access.StoredAccount;
 import dev.store.server.core.access.UserChange;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -91,7 +91,7 @@ final class EtcdRoles {
         return accounts.read(view -> {
             List<Grant> grants = grants(view, request.getRole());
             if (grants == null) {
-                throw AccountRules.noRole(request.getRole());
+                throw AccountValidation.roleNotFound(request.getRole());
             }
             return AuthRoleGetResponse.newBuilder()
                     .setHeader(headers.at(view.revision()))
@@ -104,7 +104,7 @@ final class EtcdRoles {
         if (BuiltInRoles.all().containsKey(name)) {
             return builtInOnes(view).contains(name) ? BuiltInRoles.all().get(name) : null;
         }
-        Stored<AccessRoleRecord> role = view.role(name);
+        StoredAccount<AccessRoleRecord> role = view.role(name);
         return role == null ? null : role.content().getGrantsList();
     }
 
@@ -139,7 +139,7 @@ final class EtcdRoles {
             throw EtcdErrors.roleNotFound();
         }
         RoleDeletion deletion = new RoleDeletion(accounts, caller, name);
-        CompletableFuture<Changed> deleted = root
+        CompletableFuture<AccountChangeResult> deleted = root
                 ? accounts.change(caller, EtcdRoles::revokeRoot).thenCompose(revoked -> deletion.run())
                 : deletion.run();
         return deleted.thenApply(changed -> AuthRoleDeleteResponse.newBuilder()
@@ -149,7 +149,7 @@ final class EtcdRoles {
 
     private static void revokeRoot(AccountDraft draft) {
         if (draft.role(RoleNames.ROOT) == null) {
-            throw AccountRules.noRole(RoleNames.ROOT);
+            throw AccountValidation.roleNotFound(RoleNames.ROOT);
         }
         List<String> administrator = List.of(BuiltInRoles.ADMINISTRATOR);
         draft.users().stream()
@@ -195,7 +195,7 @@ final class EtcdRoles {
         }
         return draft -> {
             if (draft.role(name) == null) {
-                throw AccountRules.noRole(name);
+                throw AccountValidation.roleNotFound(name);
             }
             new RoleChange(name, false, grants).accept(draft);
         };

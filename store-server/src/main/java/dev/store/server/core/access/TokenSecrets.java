@@ -4,11 +4,11 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /** Generates token secrets: 256 random bits after a prefix that people and secret scanners can recognize. */
-public final class Secret {
+public final class TokenSecrets {
     private static final int BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private Secret() {}
+    private TokenSecrets() {}
 
     /** Generates a login token. */
     static String ofLogin() {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Validates names, grants and passwords. Every error names the value and what was expected. */
-public final class AccountRules {
+public final class AccountValidation {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@+-]{1," + Limits.ACCESS_NAME_CHARACTERS + "}");
     private static final Pattern NAMESPACE = Pattern.compile("\\*|[a-z0-9-]{1," + Limits.NAME_CHARACTERS + "}\\*?");
 
@@ -28,7 +28,7 @@ public final class AccountRules {
     private static final List<String> RESERVED =
             List.of(AccessTable.SYSTEM_PREFIX, AccessTable.TOKEN_PREFIX, AccessTable.PROVIDER_PREFIX);
 
-    private AccountRules() {}
+    private AccountValidation() {}
 
     /** Validates the name of a user, which may be the subject of a JWT or a URI in a certificate. */
     static void userName(String name) {
@@ -75,7 +75,7 @@ public final class AccountRules {
     }
 
     /** Validates a TTL. */
-    static Duration life(long ttlMs, Duration least, Duration most) {
+    static Duration lifetime(long ttlMs, Duration least, Duration most) {
         if (ttlMs < least.toMillis() || ttlMs > most.toMillis()) {
             throw invalid("ttl_ms", String.valueOf(ttlMs), least.toMillis() + " to " + most.toMillis());
         }
@@ -133,27 +133,27 @@ public final class AccountRules {
     }
 
     /** Fails unless the role exists. On a draft, the write then also requires that it still exists. */
-    static void demandRole(AccountView view, String role) {
+    static void requireRole(AccountView view, String role) {
         if (!BuiltInRoles.all().containsKey(role) && view.role(role) == null) {
-            throw noRole(role);
+            throw roleNotFound(role);
         }
     }
 
-    static void demandFew(String what, int count, int most) {
+    static void requireAtMost(String what, int count, int most) {
         if (count > most) {
             throw new StoreException(ErrorCode.TOO_LARGE, what + ": " + count + " (expected: at most " + most + ")");
         }
     }
 
     /** Returns a {@code USER_NOT_FOUND} error. */
-    public static StoreException noUser(String name) {
+    public static StoreException userNotFound(String name) {
         return new StoreException(
                 ErrorCode.USER_NOT_FOUND,
                 "user: " + PrintableText.of(name) + " not found (expected: an existing user)");
     }
 
     /** Returns a {@code ROLE_NOT_FOUND} error. */
-    public static StoreException noRole(String name) {
+    public static StoreException roleNotFound(String name) {
         return new StoreException(
                 ErrorCode.ROLE_NOT_FOUND,
                 "role: " + PrintableText.of(name) + " not found (expected: an existing role, or one of "
@@ -167,7 +167,7 @@ public final class AccountRules {
     }
 
     /** Returns a {@code TOKEN_NOT_FOUND} error. */
-    public static StoreException noToken(String name) {
+    public static StoreException tokenNotFound(String name) {
         return new StoreException(
                 ErrorCode.TOKEN_NOT_FOUND,
                 "token: " + PrintableText.of(name) + " not found (expected: an existing token)");

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests the throttling of wrong passwords. */
-class LoginPaceTest {
+class LoginThrottleTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final LoginPace pace = new LoginPace(nanos::get);
+    private final LoginThrottle pace = new LoginThrottle(nanos::get);
 
     @Test
     void eachWrongPasswordMakesTheNextTryWaitLongerUpToSomeSeconds() {
@@ -29,7 +29,7 @@ class LoginPaceTest {
     }
 
     @Test
-    void othersAndOtherPlacesDoNotWait() {
+    void otherUsersAndAddressesAreNotDelayed() {
         wrong(5);
 
         assertThat(waitMs("alice", "b")).isZero();
@@ -37,7 +37,7 @@ class LoginPaceTest {
     }
 
     @Test
-    void afterAWrongOneOnlyOneIsTriedAtATime() {
+    void throttledAttemptsCannotRunInParallel() {
         wrong(3);
         pass(Duration.ofMillis(251));
 
@@ -46,9 +46,9 @@ class LoginPaceTest {
     }
 
     @Test
-    void aRightPasswordAndTenMinutesMakeAllForgotten() {
+    void aCorrectPasswordOrTenMinutesResetTheBackoff() {
         wrong(5);
-        pace.right("alice", "a");
+        pace.recordSuccess("alice", "a");
         assertThat(waitMs("alice", "a")).isZero();
 
         wrong(5);

@@ -4,11 +4,11 @@ import io.grpc.Context;
 import java.util.function.Function;
 
 /** Propagates the gRPC context, and with it the deadline, to the asynchronous steps of one call. */
-final class Steps {
+final class ContextPropagator {
     private final Context call = Context.current();
 
     /** Wraps a step so that it runs in the call's context. */
-    <A, B> Function<A, B> then(Function<A, B> step) {
+    <A, B> Function<A, B> wrap(Function<A, B> step) {
         return input -> {
             Context before = call.attach();
             try {

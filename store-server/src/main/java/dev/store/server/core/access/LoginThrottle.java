@@ -12,28 +12,28 @@ import java.util.function.LongSupplier;
  * are delayed with exponential backoff, up to a few seconds. There is no permanent lockout, and other addresses are not
  * affected.
  */
-final class LoginPace {
-    private static final int MOST = 10_000;
-    private static final int FREE = 3;
-    private static final long FIRST_MS = 250;
-    private static final long LONGEST_MS = 8_000;
+final class LoginThrottle {
+    private static final int MAX_TRACKED = 10_000;
+    private static final int FREE_ATTEMPTS = 3;
+    private static final long INITIAL_BACKOFF_MS = 250;
+    private static final long MAX_BACKOFF_MS = 8_000;
 
     /** The failure count resets after this time. */
-    private static final long MEMORY_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long RESET_AFTER_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final LongSupplier nanos;
 
     /** Guarded by itself. */
-    private final Map<Who, Tries> all = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<AttemptKey, Failures> all = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Who, Tries> eldest) {
-            return size() > MOST;
+        protected boolean removeEldestEntry(Map.Entry<AttemptKey, Failures> eldest) {
+            return size() > MAX_TRACKED;
         }
     };
 
-    private record Who(String user, String address) {}
+    private record AttemptKey(String user, String address) {}
 
     /**
      * The failed attempts for one user and address.
@@ -41,17 +41,17 @@ final class LoginPace {
      * @param wrong the number of consecutive wrong passwords
      * @param atNanos the time of the last attempt
      */
-    private record Tries(int wrong, long atNanos) {
+    private record Failures(int wrong, long atNanos) {
         long waitNanos() {
-            if (wrong < FREE) {
+            if (wrong < FREE_ATTEMPTS) {
                 return 0;
             }
-            long ms = Math.min(LONGEST_MS, FIRST_MS << Math.min(wrong - FREE, 16));
+            long ms = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS << Math.min(wrong - FREE_ATTEMPTS, 16));
             return Duration.ofMillis(ms).toNanos();
         }
     }
 
-    LoginPace(LongSupplier nanos) {
+    LoginThrottle(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
@@ -61,10 +61,10 @@ final class LoginPace {
      */
     void begin(String user, String address) {
         long now = nanos.getAsLong();
-        Who who = new Who(user, address);
+        AttemptKey key = new AttemptKey(user, address);
         synchronized (all) {
-            Tries before = all.get(who);
-            if (before == null || now - before.atNanos > MEMORY_NANOS) {
+            Failures before = all.get(key);
+            if (before == null || now - before.atNanos > RESET_AFTER_NANOS) {
                 return;
             }
             long wait = before.atNanos + before.waitNanos() - now;
@@ -77,7 +77,7 @@ final class LoginPace {
                         null);
             }
             if (before.waitNanos() > 0) {
-                all.put(who, new Tries(before.wrong, now));
+                all.put(key, new Failures(before.wrong, now));
             }
         }
     }
@@ -85,15 +85,15 @@ final class LoginPace {
     void wrong(String user, String address) {
         long now = nanos.getAsLong();
         synchronized (all) {
-            Tries before = all.get(new Who(user, address));
-            int wrong = before == null || now - before.atNanos > MEMORY_NANOS ? 0 : before.wrong;
-            all.put(new Who(user, address), new Tries(wrong + 1, now));
+            Failures before = all.get(new AttemptKey(user, address));
+            int wrong = before == null || now - before.atNanos > RESET_AFTER_NANOS ? 0 : before.wrong;
+            all.put(new AttemptKey(user, address), new Failures(wrong + 1, now));
         }
     }
 
-    void right(String user, String address) {
+    void recordSuccess(String user, String address) {
         synchronized (all) {
-            all.remove(new Who(user, address));
+            all.remove(new AttemptKey(user, address));
         }
     }
 }

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * The result of a write of users, roles or tokens.
  *
  * @param revision the revision at which the write took effect
- * @param shown the record requested with {@link AccountDraft#show}; null if there is none
+ * @param account the record requested with {@link AccountDraft#includeInResult}; null if there is none
  */
-public record Changed(long revision, @Nullable KeyValue shown) {
+public record AccountChangeResult(long revision, @Nullable KeyValue account) {
     /** Parses the requested record, which must exist. */
-    public <T> Stored<T> shown(Parser<T> parser) {
-        if (shown == null) {
+    public <T> StoredAccount<T> account(Parser<T> parser) {
+        if (account == null) {
             throw new IllegalStateException("the result contains no record");
         }
-        return Stored.of(shown, parser);
+        return StoredAccount.of(account, parser);
     }
 }

@@ -15,16 +15,16 @@ import dev.store.raft.keyspace.RecordKey;
  * @param modifiedAtMs milliseconds since the epoch
  * @param <T> the type of the record
  */
-public record Stored<T>(String name, T content, long createdAtMs, long modifiedAtMs) {
-    static <T> Stored<T> of(String name, KeyRecord found, Parser<T> parser) {
+public record StoredAccount<T>(String name, T content, long createdAtMs, long modifiedAtMs) {
+    static <T> StoredAccount<T> of(String name, KeyRecord found, Parser<T> parser) {
         try {
-            return new Stored<>(name, parser.parseFrom(found.value()), found.createdAtMs(), found.modifiedAtMs());
+            return new StoredAccount<>(name, parser.parseFrom(found.value()), found.createdAtMs(), found.modifiedAtMs());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("an access control record cannot be parsed", e);
         }
     }
 
-    static <T> Stored<T> of(KeyValue entry, Parser<T> parser) {
+    static <T> StoredAccount<T> of(KeyValue entry, Parser<T> parser) {
         KeyRecord found = new KeyRecord(
                 entry.getValue(),
                 entry.getCreateRevision(),
