@@ -1,7 +1,7 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.core.canary.GrayRule;
+import dev.store.server.core.canary.CanaryRule;
 
 /**
  * The canary version of a traffic policy, which applies only to some callers.
@@ -9,4 +9,4 @@ import dev.store.server.core.canary.GrayRule;
  * @param rule selects those callers
  * @param ruleBytes the stored size of the rule
  */
-public record GrayPolicy(TrafficVersion version, GrayRule rule, int ruleBytes) {}
+public record GrayPolicy(TrafficVersion version, CanaryRule rule, int ruleBytes) {}

@@ -11,7 +11,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
-import dev.store.server.core.canary.GrayRule;
+import dev.store.server.core.canary.CanaryRule;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +79,7 @@ final class PolicyRecords {
                 ? null
                 : new GrayPolicy(
                         version,
-                        new GrayRule(namespace, name(), gray.getRule()),
+                        new CanaryRule(namespace, name(), gray.getRule()),
                         gray.getRule().getSerializedSize());
     }
 

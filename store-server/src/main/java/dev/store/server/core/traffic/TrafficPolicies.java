@@ -1,7 +1,7 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +22,9 @@ public interface TrafficPolicies {
     Map<String, GrayPolicy> grays(String namespace);
 
     /** The policy version that applies to a caller; null if there is none. */
-    default @Nullable TrafficVersion policyFor(Instance caller, String namespace, String service) {
+    default @Nullable TrafficVersion policyFor(CanaryCandidate caller, String namespace, String service) {
         GrayPolicy gray = grays(namespace).get(service);
-        return gray != null && gray.rule().chooses(caller) ? gray.version() : policy(namespace, service);
+        return gray != null && gray.rule().selects(caller) ? gray.version() : policy(namespace, service);
     }
 
     /** Adds a listener permanently. Call it before the node serves requests. */

@@ -20,7 +20,7 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.BulkReads;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -49,15 +49,15 @@ final class ConfigReads {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
         ConfigRequests.notNegative("version", request.getVersion());
         Requests.read(request.getRead());
-        Instance instance = Instance.NOBODY;
+        CanaryCandidate instance = CanaryCandidate.UNKNOWN;
         if (request.hasSeenBy()) {
             if (request.getVersion() != 0) {
                 throw ConfigRequests.invalid("version", String.valueOf(request.getVersion()), "0 when seen_by is set");
             }
             ConfigRequests.instance(request.getSeenBy());
-            instance = Instance.of(request.getSeenBy(), caller.address());
+            instance = CanaryCandidate.of(request.getSeenBy(), caller.address());
         }
-        Instance reader = instance;
+        CanaryCandidate reader = instance;
         if (request.getVersion() != 0 || request.getResolve() || request.getWithJson()) {
             return stored(caller, request, name, reader);
         }
@@ -83,7 +83,7 @@ final class ConfigReads {
     }
 
     private CompletableFuture<ConfigGetResponse> stored(
-            Caller caller, ConfigGetRequest request, EntryName name, Instance reader) {
+            Caller caller, ConfigGetRequest request, EntryName name, CanaryCandidate reader) {
         return bulk.read(request.getRead(), view -> {
             Stored stored = new Stored(view);
             ConfigRecord record = stored.entry(name);
@@ -111,13 +111,13 @@ final class ConfigReads {
         });
     }
 
-    private static @Nullable ConfigEntry meant(Stored stored, EntryName name, ConfigRecord record, Instance reader) {
+    private static @Nullable ConfigEntry meant(Stored stored, EntryName name, ConfigRecord record, CanaryCandidate reader) {
         long number = stored.meantFor(name, record, reader);
         return number == 0 ? null : stored.version(name, number);
     }
 
     /** Resolves placeholders with the reader's permissions, which may be narrower than the author's. */
-    private ConfigEntry resolved(Stored stored, EntryName name, ConfigEntry entry, Instance reader, Caller caller) {
+    private ConfigEntry resolved(Stored stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
         Placeholders placeholders = new Placeholders(name.namespace(), other -> {
             // Check before the lookup, so that the error does not reveal whether the entry exists.
             parts.gate().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigRules.toRead(other));

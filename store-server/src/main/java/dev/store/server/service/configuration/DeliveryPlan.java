@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration;
 
 import dev.store.api.v1.ConfigChangeKind;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,7 @@ record DeliveryPlan(
      * @param instance the subscribing instance
      * @param known the version that the subscriber has; null if none
      */
-    static DeliveryPlan of(EntryState state, Instance instance, @Nullable Long known, Occasion occasion) {
+    static DeliveryPlan of(EntryState state, CanaryCandidate instance, @Nullable Long known, Occasion occasion) {
         EntryVersion meant = state.meantFor(instance);
         if (meant == null) {
             return known == null || known == 0

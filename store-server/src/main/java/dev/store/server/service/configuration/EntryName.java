@@ -5,7 +5,7 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigKey;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.core.canary.GrayRule;
+import dev.store.server.core.canary.CanaryRule;
 import java.util.Comparator;
 import java.util.List;
 
@@ -65,7 +65,7 @@ record EntryName(String namespace, String group, String name) implements Compara
     }
 
     /** Compiles a canary rule for this entry. */
-    GrayRule grayRule(ConfigGrayRule rule) {
-        return new GrayRule(namespace, toString(), rule);
+    CanaryRule grayRule(ConfigGrayRule rule) {
+        return new CanaryRule(namespace, toString(), rule);
     }
 }

@@ -2,8 +2,8 @@ package dev.store.server.service.configuration;
 
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.core.canary.GrayRule;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.canary.CanaryRule;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ record EntryState(
         @Nullable EntryVersion gray,
         @Nullable ConfigGrayRecord grayRecord,
         long grayModRevision,
-        @Nullable GrayRule rule,
+        @Nullable CanaryRule rule,
         long revision) {
 
     /** The state of an entry that this member has never seen. */
@@ -36,9 +36,9 @@ record EntryState(
 
     /** The version that an instance should get; null if the entry does not exist for it yet. */
     @Nullable
-    EntryVersion meantFor(Instance instance) {
-        GrayRule chooses = rule;
-        return chooses != null && gray != null && chooses.chooses(instance) ? gray : newest;
+    EntryVersion meantFor(CanaryCandidate instance) {
+        CanaryRule chooses = rule;
+        return chooses != null && gray != null && chooses.selects(instance) ? gray : newest;
     }
 
     /** Whether the entry has a newest version that is not a deletion. */

@@ -14,7 +14,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -74,12 +74,12 @@ final class Stored {
     }
 
     /** The number of the version that an instance should get; 0 if the entry does not exist for it. */
-    long meantFor(EntryName name, ConfigRecord record, Instance instance) {
+    long meantFor(EntryName name, ConfigRecord record, CanaryCandidate instance) {
         if (record.getGrayVersion() != 0) {
             Optional<KeyRecord> row = row(name, name.key(RecordKind.CONFIG_GRAY));
             if (row.isPresent()) {
                 ConfigGrayRecord gray = parseGray(name, row.get());
-                if (name.grayRule(gray.getRule()).chooses(instance)) {
+                if (name.grayRule(gray.getRule()).selects(instance)) {
                     return gray.getVersion();
                 }
             }

@@ -7,7 +7,7 @@ import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class Subscriber {
 
     private final String namespace;
     private final ConfigInstance said;
-    private final Instance instance;
+    private final CanaryCandidate instance;
     private final Set<EntryName> entries = new HashSet<>();
     private final Set<EntryName> groups = new HashSet<>();
     private final boolean withJson;
@@ -53,7 +53,7 @@ final class Subscriber {
      */
     Subscriber(Caller caller, ConfigSubscription subscription, Runnable onWork, Runnable onStop) {
         this.namespace = caller.namespace();
-        this.instance = Instance.of(subscription.getInstance(), caller.address());
+        this.instance = CanaryCandidate.of(subscription.getInstance(), caller.address());
         this.said = subscription.getInstance().getAddress().isEmpty()
                 ? subscription.getInstance().toBuilder()
                         .setAddress(caller.address())
@@ -83,7 +83,7 @@ final class Subscriber {
                 || groups.contains(new EntryName(namespace, "", ""));
     }
 
-    Instance instance() {
+    CanaryCandidate instance() {
         return instance;
     }
 

@@ -17,7 +17,7 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.Gate;
 import dev.store.server.core.grpc.ReadFilter;
 import dev.store.server.core.records.KnownServices;
@@ -100,7 +100,7 @@ final class Explainer {
         TrafficPolicy policy = policy(caller, request, answer, notes);
         Predicate<String> isReadable =
                 readableServices(caller, TrafficGrpc.getExplainMethod().getFullMethodName());
-        Instance client = Instance.calling(request.getCaller(), "");
+        CanaryCandidate client = CanaryCandidate.ofTrafficCaller(request.getCaller(), "");
         Function<String, @Nullable TrafficPolicy> lookup = service -> {
             TrafficVersion version = policies.policyFor(client, caller.namespace(), service);
             return service.equals(policy.getService()) ? policy : version == null ? null : version.getPolicy();
@@ -194,7 +194,7 @@ final class Explainer {
                     notes::add);
         }
         TrafficVersion version =
-                policies.policyFor(Instance.calling(request.getCaller(), ""), caller.namespace(), request.getService());
+                policies.policyFor(CanaryCandidate.ofTrafficCaller(request.getCaller(), ""), caller.namespace(), request.getService());
         GrayPolicy gray = policies.grays(caller.namespace()).get(request.getService());
         if (gray != null) {
             notes.add("version " + gray.version().getVersion() + " is in a canary release, which "

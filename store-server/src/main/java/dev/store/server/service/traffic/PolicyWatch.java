@@ -4,7 +4,7 @@ import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchResponse;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.AnswerStream;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
@@ -36,7 +36,7 @@ final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
      * @param caller the instance that canary rules are matched against
      * @param isReadable whether the caller may read a service, and with it the routes of that service
      */
-    record Wanted(String namespace, Set<String> services, Instance caller, Predicate<String> isReadable) {}
+    record Wanted(String namespace, Set<String> services, CanaryCandidate caller, Predicate<String> isReadable) {}
 
     /** @param followed the revisions of the other policies that were merged in */
     private record Sent(long version, long revision, List<Long> followed) {}

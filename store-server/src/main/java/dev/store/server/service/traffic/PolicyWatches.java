@@ -7,7 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficWatchResponse;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.Records;
@@ -69,7 +69,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     void open(
             String namespace,
             List<String> services,
-            Instance caller,
+            CanaryCandidate caller,
             Predicate<String> isReadable,
             ServerCallStreamObserver<TrafficWatchResponse> call,
             Records records,

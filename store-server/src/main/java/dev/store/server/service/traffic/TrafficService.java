@@ -16,7 +16,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.Headers;
 import dev.store.server.core.grpc.Rule;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -81,9 +81,9 @@ final class TrafficService {
                     for (int i = 0; i < request.getServicesCount(); i++) {
                         service("services[" + i + "]", request.getServices(i));
                     }
-                    Instance follower = request.hasCaller()
-                            ? Instance.calling(request.getCaller(), caller.address())
-                            : Instance.NOBODY;
+                    CanaryCandidate follower = request.hasCaller()
+                            ? CanaryCandidate.ofTrafficCaller(request.getCaller(), caller.address())
+                            : CanaryCandidate.UNKNOWN;
                     quotas.countCallAsWatch(caller.namespace());
                     watches.open(
                             caller.namespace(),

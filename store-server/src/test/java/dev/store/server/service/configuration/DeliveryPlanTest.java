@@ -7,7 +7,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayRule;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.service.configuration.DeliveryPlan.Occasion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Tests which versions a subscriber receives. */
 class DeliveryPlanTest {
     private static final EntryName ENTRY = new EntryName("default", "g", "n");
-    private static final Instance CHOSEN = new Instance("chosen", null, Map.of());
-    private static final Instance OTHER = new Instance("other", null, Map.of());
+    private static final CanaryCandidate CHOSEN = new CanaryCandidate("chosen", null, Map.of());
+    private static final CanaryCandidate OTHER = new CanaryCandidate("other", null, Map.of());
 
     private static EntryVersion version(long number) {
         return new EntryVersion(ConfigEntry.newBuilder().setVersion(number).build(), true);
@@ -44,7 +44,7 @@ class DeliveryPlanTest {
                 1);
     }
 
-    private static String plan(EntryState state, Instance instance, @Nullable Long known, Occasion occasion) {
+    private static String plan(EntryState state, CanaryCandidate instance, @Nullable Long known, Occasion occasion) {
         DeliveryPlan plan = DeliveryPlan.of(state, instance, known, occasion);
         ConfigChangeKind kind = plan.kind();
         if (kind == null) {

@@ -15,7 +15,7 @@ import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.TransportSocketBuilder;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.settings.Endpoint;
 import io.netty.util.NetUtil;
@@ -62,7 +62,7 @@ public final class XdsBootstrapFile {
             throw invalid("services", request.getServicesCount() + "", "at most " + MAX_SERVICES);
         }
         validateApplicationOptions();
-        var unused = Instance.calling(
+        var unused = CanaryCandidate.ofTrafficCaller(
                 ConfigInstance.newBuilder()
                         .setId(request.getNode())
                         .putAllLabels(request.getLabelsMap())

@@ -6,7 +6,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsClient;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.compat.xds.v3.SemanticVersion;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 
 /**
  * The properties of an xDS client that determine its resources. Clients with equal properties get the same bytes.
@@ -72,14 +72,14 @@ public record NodeInfo(String namespace, String region, String zone, boolean isP
     }
 
     /** The client's identity for canary releases. */
-    public static Instance instance(Node node, String address) {
+    public static CanaryCandidate instance(Node node, String address) {
         ConfigInstance.Builder metadataString = ConfigInstance.newBuilder().setId(truncated(node.getId()));
         node.getMetadata()
                 .getFieldsOrDefault(LABELS, Value.getDefaultInstance())
                 .getStructValue()
                 .getFieldsMap()
                 .forEach((name, value) -> metadataString.putLabels(name, value.getStringValue()));
-        return Instance.calling(metadataString.build(), address);
+        return CanaryCandidate.ofTrafficCaller(metadataString.build(), address);
     }
 
     private static String truncated(String text) {

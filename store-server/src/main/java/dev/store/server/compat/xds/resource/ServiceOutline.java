@@ -2,7 +2,7 @@ package dev.store.server.compat.xds.resource;
 
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.TrafficPolicies;
@@ -64,9 +64,9 @@ public final class ServiceOutline {
     }
 
     /** The services that are registered or have a policy for this client. A name can occur twice. */
-    public Stream<String> services(String namespace, Instance client) {
+    public Stream<String> services(String namespace, CanaryCandidate client) {
         Stream<String> withCanary = policies.grays(namespace).entrySet().stream()
-                .filter(release -> release.getValue().rule().chooses(client))
+                .filter(release -> release.getValue().rule().selects(client))
                 .map(Map.Entry::getKey);
         return Stream.of(services.names(namespace).stream(), policies.policies(namespace).keySet().stream(), withCanary)
                 .flatMap(names -> names);
@@ -83,7 +83,7 @@ public final class ServiceOutline {
     }
 
     /** The policy that applies to a client; the default instance if there is none. */
-    public TrafficVersion policy(ServiceKey serviceKey, Instance client) {
+    public TrafficVersion policy(ServiceKey serviceKey, CanaryCandidate client) {
         return Objects.requireNonNullElse(
                 policies.policyFor(client, serviceKey.namespace(), serviceKey.service()), TrafficVersion.getDefaultInstance());
     }

@@ -6,7 +6,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource.Inputs;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.ResolvedPolicy;
@@ -76,7 +76,7 @@ public final class XdsResourceCache {
      * @return null if the resource is not ready yet; its subscribers are notified when it is
      */
     public @Nullable
-    VersionedResource get(ResourceKind kind, ResourceName name, NodeInfo nodeInfo, Instance client, boolean known) {
+    VersionedResource get(ResourceKind kind, ResourceName name, NodeInfo nodeInfo, CanaryCandidate client, boolean known) {
         // The client's locality affects only endpoints.
         NodeInfo by = kind == ResourceKind.ENDPOINTS ? nodeInfo : nodeInfo.withoutLocality();
         if (known && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
@@ -99,13 +99,13 @@ public final class XdsResourceCache {
     }
 
     /** Whether a name refers to a subset that the client's version of the policy does not have. */
-    public boolean lacksSubset(ResourceName name, Instance client) {
+    public boolean lacksSubset(ResourceName name, CanaryCandidate client) {
         return !name.subset().isEmpty()
                 && TrafficShares.subset(definer(name, client).getPolicy(), name.subset())
                         .isEmpty();
     }
 
-    private TrafficVersion definer(ResourceName name, Instance client) {
+    private TrafficVersion definer(ResourceName name, CanaryCandidate client) {
         return orNone(policies.policyFor(client, name.namespace(), name.definer()));
     }
 
@@ -114,7 +114,7 @@ public final class XdsResourceCache {
     }
 
     /** The route table of a client that calls one service with it. */
-    public VersionedResource routes(ResourceName written, NodeInfo nodeInfo, Instance client, Predicate<ResourceName> isReadable) {
+    public VersionedResource routes(ResourceName written, NodeInfo nodeInfo, CanaryCandidate client, Predicate<ResourceName> isReadable) {
         ResourceName bare = written.withoutPortNumber();
         ResourceName name = bare == null || (exists(written, client) && isReadable.test(written)) ? written : bare;
         NodeInfo by = nodeInfo.withoutLocality();
@@ -137,7 +137,7 @@ public final class XdsResourceCache {
                 () -> new RouteBuilder(name, resolved, by, service -> false).configuration());
     }
 
-    private boolean exists(ResourceName name, Instance client) {
+    private boolean exists(ResourceName name, CanaryCandidate client) {
         return services.service(name.namespace(), name.service()) != null
                 || policies.policyFor(client, name.namespace(), name.service()) != null;
     }

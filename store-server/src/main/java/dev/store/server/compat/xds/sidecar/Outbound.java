@@ -7,7 +7,7 @@ import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +27,7 @@ public final class Outbound {
 
     private final SidecarScope scope;
     private final XdsResourceCache resources;
-    private final Instance client;
+    private final CanaryCandidate client;
     private final Predicate<ResourceName> isReadable;
     private final PolicyIsolation isolation = new PolicyIsolation();
 
@@ -39,7 +39,7 @@ public final class Outbound {
     private String reason = "";
     private long rejectedAtMs;
 
-    public Outbound(SidecarScope scope, XdsResourceCache resources, Instance client, Predicate<ResourceName> isReadable) {
+    public Outbound(SidecarScope scope, XdsResourceCache resources, CanaryCandidate client, Predicate<ResourceName> isReadable) {
         this.scope = scope;
         this.resources = resources;
         this.client = client;

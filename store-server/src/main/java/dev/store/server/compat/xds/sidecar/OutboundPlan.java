@@ -11,7 +11,7 @@ import dev.store.server.compat.xds.resource.RouteBuilder;
 import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.traffic.HostTable;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class OutboundPlan {
     OutboundPlan(
             SidecarScope scope,
             ServiceOutline outline,
-            Instance client,
+            CanaryCandidate client,
             Predicate<ResourceName> isReadable,
             BiFunction<ServiceKey, TrafficVersion, TrafficVersion> choose) {
         this.scope = scope;

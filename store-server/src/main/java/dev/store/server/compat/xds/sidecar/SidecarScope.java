@@ -9,7 +9,7 @@ import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.v3.Node;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.traffic.HostTable;
 import java.util.Comparator;
 import java.util.List;
@@ -64,7 +64,7 @@ public record SidecarScope(NodeInfo nodeInfo, String principal, List<String> rol
     }
 
     /** The services in order of precedence: those of the proxy's own namespace by name, then the others. */
-    List<ResourceName> services(ServiceOutline outline, Instance client, Predicate<ResourceName> isReadable) {
+    List<ResourceName> services(ServiceOutline outline, CanaryCandidate client, Predicate<ResourceName> isReadable) {
         Stream<String> all = services.isEmpty()
                 ? outline.services(nodeInfo.namespace(), client).filter(HostTable::isHostName)
                 : services.stream();

@@ -19,7 +19,7 @@ import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.compat.xds.v3.Node;
-import dev.store.server.core.canary.Instance;
+import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.ReadFilter;
 import dev.store.server.core.grpc.RequestStream;
 import dev.store.server.core.grpc.Unread;
@@ -67,7 +67,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     private @Nullable Outbound outbound;
     private Set<String> subscribedNamespaces = Set.of();
     private volatile List<Rejection> rejections = List.of();
-    private Instance client = Instance.NOBODY;
+    private CanaryCandidate client = CanaryCandidate.UNKNOWN;
 
     private volatile XdsClient description = XdsClient.getDefaultInstance();
     private CompletableFuture<Long> fresh = new CompletableFuture<>();

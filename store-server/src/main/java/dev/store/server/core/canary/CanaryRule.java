@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Selects the instances of a canary release. An instance must match every part of the rule that is set. */
-public final class GrayRule {
+public final class CanaryRule {
     private final Set<String> instances;
     private final Map<String, String> labels;
     private final List<AddressRange> ranges;
@@ -17,7 +17,7 @@ public final class GrayRule {
     private final String salt;
 
     /** Compiles an already validated rule for an entry, named {@code GROUP/NAME}. */
-    public GrayRule(String namespace, String entry, ConfigGrayRule rule) {
+    public CanaryRule(String namespace, String entry, ConfigGrayRule rule) {
         instances = new HashSet<>(rule.getInstancesList());
         labels = Map.copyOf(rule.getLabelsMap());
         ranges = rule.getCidrsList().stream().map(CanaryAddresses::range).toList();
@@ -27,7 +27,7 @@ public final class GrayRule {
     }
 
     /** Whether an instance gets the canary version. */
-    public boolean chooses(Instance instance) {
+    public boolean selects(CanaryCandidate instance) {
         return (instances.isEmpty() || instances.contains(instance.id()))
                 && labels.entrySet().stream().allMatch(wanted -> wanted.getValue()
                         .equals(instance.labels().get(wanted.getKey())))

@@ -15,27 +15,27 @@ import org.jspecify.annotations.Nullable;
  * @param labels its labels
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared, and the array is never exposed.
-public record Instance(String id, byte @Nullable [] address, Map<String, String> labels) {
+public record CanaryCandidate(String id, byte @Nullable [] address, Map<String, String> labels) {
     /** An instance about which nothing is known. No canary rule selects it. */
-    public static final Instance NOBODY = new Instance("", null, Map.of());
+    public static final CanaryCandidate UNKNOWN = new CanaryCandidate("", null, Map.of());
 
     /** Builds an instance from the client's description of itself. The address defaults to the connection's. */
-    public static Instance of(ConfigInstance said, String connectionAddress) {
-        String literal = said.getAddress().isEmpty() ? connectionAddress : said.getAddress();
-        return new Instance(
-                said.getId(),
+    public static CanaryCandidate of(ConfigInstance description, String connectionAddress) {
+        String literal = description.getAddress().isEmpty() ? connectionAddress : description.getAddress();
+        return new CanaryCandidate(
+                description.getId(),
                 literal.isEmpty() ? null : CanaryAddresses.address("instance.address", literal),
-                Map.copyOf(said.getLabelsMap()));
+                Map.copyOf(description.getLabelsMap()));
     }
 
     /** Like {@link #of}, for a subscriber of traffic policies. Fails if the description is too large. */
-    public static Instance calling(ConfigInstance said, String connectionAddress) {
-        if (said.getSerializedSize() > Limits.TRAFFIC_CALLER_BYTES) {
+    public static CanaryCandidate ofTrafficCaller(ConfigInstance description, String connectionAddress) {
+        if (description.getSerializedSize() > Limits.TRAFFIC_CALLER_BYTES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
-                    "id and labels of the caller: " + said.getSerializedSize() + " bytes (expected: at most "
+                    "id and labels of the caller: " + description.getSerializedSize() + " bytes (expected: at most "
                             + Limits.TRAFFIC_CALLER_BYTES + ")");
         }
-        return of(said, connectionAddress);
+        return of(description, connectionAddress);
     }
 }
