@@ -5,22 +5,20 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.core.access.Accounts;
-import dev.store.server.core.grpc.Admission;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ObservedDenials;
+import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.MemoryBudget;
-import dev.store.server.core.grpc.MemoryUse;
-import dev.store.server.core.grpc.NodeFigures;
-import dev.store.server.core.grpc.NodeThreads;
-import dev.store.server.core.grpc.ObservedDenials;
-import dev.store.server.core.grpc.ReadPool;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Reflection;
+import dev.store.server.core.grpc.NodeStatusReporter;
+import dev.store.server.core.grpc.ReadinessInterceptor;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.grpc.ServerReflectionServices;
 import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.core.health.Probes;
 import dev.store.server.core.http.HttpBehind;
 import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.memory.MemoryBudget;
+import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.metrics.Measured;
 import dev.store.server.core.metrics.MetricsPage;
 import dev.store.server.core.metrics.ScrapeTargets;
@@ -35,6 +33,8 @@ import dev.store.server.core.peer.MemberService;
 import dev.store.server.core.peer.VoucherService;
 import dev.store.server.core.peer.Vouching;
 import dev.store.server.core.quota.Quotas;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.CutOff;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
@@ -97,17 +97,17 @@ public final class StoreServer implements AutoCloseable {
         this.feed = feed;
         this.modules = modules;
         reads = new ReadPool(settings.limits().readThreads(), settings.limits().readQueue());
-        Gate authorizer = Gate.of(replica);
+        Authorizer authorizer = Authorizer.of(replica);
         GrpcPort grpc = new GrpcPort(
                         settings.client(),
                         threads.eventLoops(),
                         settings.limits().requestBytes(),
                         authorizer)
-                .check(new Admission(replica::info))
+                .check(new ReadinessInterceptor(replica::info))
                 .checkMembers(members.guard());
         NodeTls tls = members.tls();
         if (tls != null) {
-            grpc.serveTls(tls);
+            grpc.enableTls(tls);
         }
         grpc.addInternal(new VoucherService(members.guard()))
                 .checkMembers(new Vouching(() -> needsPeerCallback(authorizer), this::member));
@@ -125,8 +125,8 @@ public final class StoreServer implements AutoCloseable {
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
         lazyHttp = new HttpBehind(routes.add(new Probes(replica, health)));
-        grpc.passHttp(lazyHttp.handover()).add(health.service());
-        Reflection.services().forEach(grpc::add);
+        grpc.enableHttp(lazyHttp.handover()).add(health.service());
+        ServerReflectionServices.services().forEach(grpc::add);
         port = grpc.start();
         http = new NodeHttp(tls, lazyHttp.handover(), threads.eventLoops());
         openHttp(routes);
@@ -138,7 +138,7 @@ public final class StoreServer implements AutoCloseable {
      * Whether peers must be authenticated by callback: access control is enforced, but member certificates are not
      * required.
      */
-    private boolean needsPeerCallback(Gate authorizer) {
+    private boolean needsPeerCallback(Authorizer authorizer) {
         NodeTls tls = members.tls();
         return authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE && (tls == null || tls.acceptsPlaintext());
     }
@@ -160,7 +160,7 @@ public final class StoreServer implements AutoCloseable {
                     "Earliest expiry of the certificates that this node needs.",
                     tls.expiresAt().getEpochSecond()));
         }
-        return new MetricsPage(replica, core.figures(), grpc.figures(), core.gate(), parts);
+        return new MetricsPage(replica, core.figures(), grpc.metrics(), core.gate(), parts);
     }
 
     private void startJobs() {
@@ -300,8 +300,8 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    private Core core(Gate authorizer, NodeFigures metrics) {
-        Headers headers = new Headers(replica);
+    private Core core(Authorizer authorizer, NodeStatusReporter metrics) {
+        ResponseHeaders headers = new ResponseHeaders(replica);
         Reads reading = new Reads(replica, reads, settings.peer().readTimeout());
         Records records = new Records(replica, reading, feed, settings.peer().readTimeout());
         Quotas quotas = new Quotas(replica, reading, threads.background(), System::nanoTime);
@@ -329,14 +329,14 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** Starts the memory accounting, and creates the status reporter. */
-    private NodeFigures metrics(GrpcPort grpc) {
+    private NodeStatusReporter metrics(GrpcPort grpc) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.within(memory::isFull);
-        threads.every(Duration.ofSeconds(1), "memory", memory::look);
+        threads.every(Duration.ofSeconds(1), "memory", memory::refresh);
         long startedAt = System.nanoTime();
-        return new NodeFigures(
-                new NodeFigures.Build(ServerVersion.current(), ServerVersion.commit()),
-                new Headers(replica),
+        return new NodeStatusReporter(
+                new NodeStatusReporter.Build(ServerVersion.current(), ServerVersion.commit()),
+                new ResponseHeaders(replica),
                 replica.watchHub(),
                 memory,
                 () -> modules.stream().flatMap(module -> module.problems().stream()).toList(),

@@ -22,7 +22,7 @@ import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.StatusRequest;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
-import dev.store.server.core.grpc.Admission;
+import dev.store.server.core.grpc.ReadinessInterceptor;
 import dev.store.server.testing.SilentCall;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
@@ -86,7 +86,7 @@ class AdmissionTest {
     void aFoundingMemberWithoutStateListsTheMembers() {
         MemberAddress one = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
         MemberAddress two = new MemberAddress(2, "n2", "127.0.0.1:3", "127.0.0.1:4", false);
-        Admission admission = new Admission(() -> new ReplicaInfo(
+        ReadinessInterceptor admission = new ReadinessInterceptor(() -> new ReplicaInfo(
                 1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, -1, -1, false, List.of(one, two)));
         List<String> admitted = new ArrayList<>();
 
@@ -100,7 +100,7 @@ class AdmissionTest {
     @Test
     void aMemberWithStateAcceptsCallsWithoutALeader() {
         AtomicLong applied = new AtomicLong(-1);
-        Admission admission = new Admission(() -> new ReplicaInfo(
+        ReadinessInterceptor admission = new ReadinessInterceptor(() -> new ReplicaInfo(
                 1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, applied.get(), -1, false, List.of()));
         List<String> admitted = new ArrayList<>();
 
@@ -110,7 +110,7 @@ class AdmissionTest {
         assertThat(admitted).containsExactly("store.v1.KV/Get");
     }
 
-    private static <Q, A> void call(Admission admission, MethodDescriptor<Q, A> method, List<String> admitted) {
+    private static <Q, A> void call(ReadinessInterceptor admission, MethodDescriptor<Q, A> method, List<String> admitted) {
         ServerCall<Q, A> call = new SilentCall<>(method);
         var unused = admission.interceptCall(call, new Metadata(), (passed, headers) -> {
             admitted.add(passed.getMethodDescriptor().getFullMethodName());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
-import dev.store.server.core.grpc.AnswerMemory;
+import dev.store.server.core.memory.ResponseMemory;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the large responses of each HTTP interface count against the response memory budget. */
 @Timeout(120)
 class LargeAnswersOverHttpTest {
-    private static final AnswerMemory MEMORY = AnswerMemory.ofProcess();
+    private static final ResponseMemory MEMORY = ResponseMemory.ofProcess();
 
     @TempDir
     static Path folder;
@@ -109,11 +109,11 @@ class LargeAnswersOverHttpTest {
             })
     void whileTheMemoryIsUsedUpLargeAnswersWaitAndSmallOnesDoNot(String path) {
         int whole = get(path).join().body().length();
-        AnswerMemory.Held all = MEMORY.hold(Math.toIntExact(MEMORY.maxBytes()), () -> {});
+        ResponseMemory.Reservation all = MEMORY.hold(Math.toIntExact(MEMORY.maxBytes()), () -> {});
         List<CompletableFuture<HttpResponse<String>>> waiting;
         try {
             waiting = Stream.generate(() -> get(path)).limit(4).toList();
-            TestCluster.await("a request that waits for memory", MEMORY::isWaitedFor);
+            TestCluster.await("a request that waits for memory", MEMORY::hasWaiters);
 
             assertThat(get("/v1/health/service/none").join().statusCode()).isEqualTo(200);
             assertThat(waiting).noneMatch(CompletableFuture::isDone);

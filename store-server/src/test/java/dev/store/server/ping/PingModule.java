@@ -1,7 +1,7 @@
 package dev.store.server.ping;
 
 import com.google.protobuf.StringValue;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -26,7 +26,7 @@ public final class PingModule implements ServerModule {
                 ServiceDescriptor.newBuilder("ping.Ping").addMethod(PING).build();
         ports.grpc()
                 .add(new ServiceMethods(ping, "ping")
-                        .answer(PING, Rule.open(), (caller, request) -> {
+                        .unary(PING, MethodPermission.open(), (caller, request) -> {
                             CompletableFuture<StringValue> answer = new CompletableFuture<>();
                             return request.getValue().equals("wait")
                                     ? answer

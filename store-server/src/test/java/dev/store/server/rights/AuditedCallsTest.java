@@ -18,7 +18,7 @@ import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.RevokeTokenRequest;
 import dev.store.api.v1.SetQuotaRequest;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.testing.MadeUpRequest;
 import dev.store.server.testing.RawHttp;
@@ -133,7 +133,7 @@ class AuditedCallsTest {
                         .setPassword("canary-first")
                         .build());
         String token = anonymous.login(login("alice", "canary-first")).getToken();
-        var unusedLogout = AccessGrpc.newBlockingStub(with(Gate.AUTHORIZATION, "Bearer " + token))
+        var unusedLogout = AccessGrpc.newBlockingStub(with(Authorizer.AUTHORIZATION, "Bearer " + token))
                 .logout(LogoutRequest.getDefaultInstance());
         assertThatThrownBy(() -> anonymous.login(login("canary-first", "alice")))
                 .hasMessageContaining("wrong");

@@ -3,7 +3,7 @@ package dev.store.server.rights;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TextFormat;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestRights;
 import io.grpc.CallOptions;
@@ -56,7 +56,7 @@ final class MemberCalls {
                 .findFirst()
                 .orElseThrow();
         Metadata headers = new Metadata();
-        headers.put(Gate.AUTHORIZATION, "Bearer " + TestRights.secret(token));
+        headers.put(Authorizer.AUTHORIZATION, "Bearer " + TestRights.secret(token));
         CompletableFuture<String> found = new CompletableFuture<>();
         var call = node.channel()
                 .newCall(method, CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(30, TimeUnit.SECONDS));

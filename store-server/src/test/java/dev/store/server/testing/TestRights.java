@@ -19,7 +19,7 @@ import dev.store.raft.v1.AccessUserRecord;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -71,7 +71,7 @@ public final class TestRights {
         put(
                 RecordKey.of(RecordKind.TOKEN, name),
                 AccessTokenRecord.newBuilder()
-                        .setHash(Gate.hash(secret(name)))
+                        .setHash(Authorizer.hash(secret(name)))
                         .addAllRoles(List.of(roles))
                         .build());
         return this;
@@ -96,7 +96,7 @@ public final class TestRights {
     /** A channel to the node that authenticates with this token. */
     public Channel as(String token) {
         Metadata proof = new Metadata();
-        proof.put(Gate.AUTHORIZATION, "Bearer " + secret(token));
+        proof.put(Authorizer.AUTHORIZATION, "Bearer " + secret(token));
         return ClientInterceptors.intercept(node.channel(), MetadataUtils.newAttachHeadersInterceptor(proof));
     }
 

@@ -5,14 +5,14 @@ import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.ReadFilter;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ReadFilter;
 import io.grpc.Metadata;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** The permissions of a query's caller to read the services of one namespace. */
-record DnsPermissions(Gate authorizer, Caller caller, String namespace) {
+record DnsPermissions(Authorizer authorizer, Caller caller, String namespace) {
     /** The name of the operation in the audit log. */
     private static final String METHOD = "dns.Query";
 
@@ -23,7 +23,7 @@ record DnsPermissions(Gate authorizer, Caller caller, String namespace) {
 
     /** Whether {@link #require} would succeed. Reports no denial. */
     boolean allows(NameRange services) {
-        return authorizer.rights(caller).allows(readPermission(services));
+        return authorizer.permissions(caller).allows(readPermission(services));
     }
 
     /** Decides which services the reply leaves out, and reports each denial. */
@@ -41,7 +41,7 @@ record DnsPermissions(Gate authorizer, Caller caller, String namespace) {
             // An invalid namespace has no data.
             return CompletableFuture.completedFuture(caller);
         }
-        return authorizer.admit(new Metadata(), null, by, METHOD, readPermission(services));
+        return authorizer.authorize(new Metadata(), null, by, METHOD, readPermission(services));
     }
 
     private RequiredPermission readPermission(NameRange services) {

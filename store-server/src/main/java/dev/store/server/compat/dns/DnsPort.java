@@ -1,6 +1,6 @@
 package dev.store.server.compat.dns;
 
-import dev.store.server.core.grpc.SocketBuffers;
+import dev.store.server.core.memory.SocketBufferAllocator;
 import dev.store.server.settings.Endpoint;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -52,7 +52,7 @@ final class DnsPort implements AutoCloseable {
                 new ServerBootstrap()
                         .group(eventLoops)
                         .channel(NioServerSocketChannel.class)
-                        .childOption(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
+                        .childOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                         .childHandler(new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel connection) {

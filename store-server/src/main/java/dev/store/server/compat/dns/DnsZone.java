@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameRange;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class DnsZone {
 
     private final DnsNameLookup names;
     private final HostLookups hosts;
-    private final Gate authorizer;
+    private final Authorizer authorizer;
     private final BooleanSupplier loaded;
     private final long ttl;
 
@@ -43,7 +43,7 @@ final class DnsZone {
      *
      * @param loaded whether this member has loaded the services yet
      */
-    DnsZone(DnsNameLookup names, HostLookups hosts, Gate authorizer, BooleanSupplier loaded, Duration ttl) {
+    DnsZone(DnsNameLookup names, HostLookups hosts, Authorizer authorizer, BooleanSupplier loaded, Duration ttl) {
         this.names = names;
         this.hosts = hosts;
         this.authorizer = authorizer;

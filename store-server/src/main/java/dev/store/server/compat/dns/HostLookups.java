@@ -1,6 +1,6 @@
 package dev.store.server.compat.dns;
 
-import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.concurrent.HostResolver;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -22,16 +22,16 @@ final class HostLookups implements AutoCloseable {
     /** After this time the CNAME is sent alone, well before clients give up. */
     private static final long TIMEOUT_MILLIS = 1_000;
 
-    private final NameLookups ipv4;
-    private final NameLookups ipv6;
+    private final HostResolver ipv4;
+    private final HostResolver ipv6;
 
-    HostLookups(NameLookups.Resolver resolver) {
+    HostLookups(HostResolver.Resolver resolver) {
         ipv4 = lookups(resolver, Inet4Address.class);
         ipv6 = lookups(resolver, Inet6Address.class);
     }
 
-    private static NameLookups lookups(NameLookups.Resolver resolver, Class<? extends InetAddress> family) {
-        return new NameLookups(
+    private static HostResolver lookups(HostResolver.Resolver resolver, Class<? extends InetAddress> family) {
+        return new HostResolver(
                 name -> new InetAddress[] {
                     Stream.of(resolver.all(name))
                             .filter(family::isInstance)

@@ -1,6 +1,6 @@
 package dev.store.server.compat.dns;
 
-import dev.store.server.core.grpc.SocketBuffers;
+import dev.store.server.core.memory.SocketBufferAllocator;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -105,7 +105,7 @@ final class UdpSockets implements AutoCloseable {
         return new Bootstrap()
                 .group(eventLoops)
                 .channel(NioDatagramChannel.class)
-                .option(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
+                .option(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                 .option(ChannelOption.SO_REUSEADDR, shared)
                 .handler(new PacketHandler())

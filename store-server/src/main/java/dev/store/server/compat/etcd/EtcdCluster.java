@@ -23,9 +23,9 @@ import dev.store.server.compat.etcd.v3.MemberRemoveRequest;
 import dev.store.server.compat.etcd.v3.MemberRemoveResponse;
 import dev.store.server.compat.etcd.v3.MemberUpdateRequest;
 import dev.store.server.compat.etcd.v3.MemberUpdateResponse;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.read.Reads;
 import dev.store.server.settings.TlsMode;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -52,11 +52,11 @@ final class EtcdCluster implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(ClusterGrpc.getMemberListMethod(), Rule.known(), this::memberList)
-                .answer(ClusterGrpc.getMemberAddMethod(), EtcdMethodPermissions.manage(), this::memberAdd)
-                .answer(ClusterGrpc.getMemberPromoteMethod(), EtcdMethodPermissions.manage(), this::memberPromote)
-                .answer(ClusterGrpc.getMemberRemoveMethod(), EtcdMethodPermissions.manage(), this::memberRemove)
-                .answer(ClusterGrpc.getMemberUpdateMethod(), EtcdMethodPermissions.manage(), this::memberUpdate)
+                .unary(ClusterGrpc.getMemberListMethod(), MethodPermission.anyPermission(), this::memberList)
+                .unary(ClusterGrpc.getMemberAddMethod(), EtcdMethodPermissions.manage(), this::memberAdd)
+                .unary(ClusterGrpc.getMemberPromoteMethod(), EtcdMethodPermissions.manage(), this::memberPromote)
+                .unary(ClusterGrpc.getMemberRemoveMethod(), EtcdMethodPermissions.manage(), this::memberRemove)
+                .unary(ClusterGrpc.getMemberUpdateMethod(), EtcdMethodPermissions.manage(), this::memberUpdate)
                 .bound();
     }
 

@@ -32,9 +32,9 @@ import dev.store.server.compat.etcd.v3.SnapshotRequest;
 import dev.store.server.compat.etcd.v3.SnapshotResponse;
 import dev.store.server.compat.etcd.v3.StatusRequest;
 import dev.store.server.compat.etcd.v3.StatusResponse;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -67,17 +67,17 @@ final class EtcdMaintenance implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(MaintenanceGrpc.getAlarmMethod(), EtcdMethodPermissions.ALARM, this::alarm)
-                .answer(MaintenanceGrpc.getStatusMethod(), Rule.known(), this::status)
-                .answer(MaintenanceGrpc.getDefragmentMethod(), EtcdMethodPermissions.manage(), this::defragment)
-                .answer(MaintenanceGrpc.getHashMethod(), EtcdMethodPermissions.manage(), this::hash)
-                .answer(MaintenanceGrpc.getHashKVMethod(), EtcdMethodPermissions.manage(), this::hashKV)
+                .unary(MaintenanceGrpc.getAlarmMethod(), EtcdMethodPermissions.ALARM, this::alarm)
+                .unary(MaintenanceGrpc.getStatusMethod(), MethodPermission.anyPermission(), this::status)
+                .unary(MaintenanceGrpc.getDefragmentMethod(), EtcdMethodPermissions.manage(), this::defragment)
+                .unary(MaintenanceGrpc.getHashMethod(), EtcdMethodPermissions.manage(), this::hash)
+                .unary(MaintenanceGrpc.getHashKVMethod(), EtcdMethodPermissions.manage(), this::hashKV)
                 .serve(
                         MaintenanceGrpc.getSnapshotMethod(),
-                        EtcdMethodPermissions.<SnapshotRequest>manage().shown(),
+                        EtcdMethodPermissions.<SnapshotRequest>manage().returningData(),
                         this::snapshot)
-                .answer(MaintenanceGrpc.getMoveLeaderMethod(), EtcdMethodPermissions.manage(), this::moveLeader)
-                .answer(MaintenanceGrpc.getDowngradeMethod(), EtcdMethodPermissions.manage(), this::downgrade)
+                .unary(MaintenanceGrpc.getMoveLeaderMethod(), EtcdMethodPermissions.manage(), this::moveLeader)
+                .unary(MaintenanceGrpc.getDowngradeMethod(), EtcdMethodPermissions.manage(), this::downgrade)
                 .bound();
     }
 

@@ -18,7 +18,7 @@ import dev.store.server.compat.etcd.protocol.FeatureLevelBarrier;
 import dev.store.server.compat.etcd.protocol.InitialRevision;
 import dev.store.server.compat.etcd.watch.EtcdWatch;
 import dev.store.server.core.access.LoginRenewal;
-import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -56,7 +56,7 @@ public final class EtcdModule implements ServerModule {
                 new InitialRevision(replica, core.reads()),
                 new FeatureLevelBarrier(new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 core.threads().watches());
-        EtcdLeases leases = new EtcdLeases(context, new LeaseGuard(core.replica(), core.reads(), core.gate()));
+        EtcdLeases leases = new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.gate()));
         EtcdWatch watch = new EtcdWatch(
                 context,
                 new WatchLimits(

@@ -3,7 +3,7 @@ package dev.store.server.compat.etcd;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.server.compat.etcd.protocol.EtcdErrors;
-import dev.store.server.core.grpc.Encryption;
+import dev.store.server.core.auth.TlsIndicator;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.TlsMode;
 import io.grpc.Context;
@@ -49,7 +49,7 @@ final class MemberUrls {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                Context context = Context.current().withValue(CALLER_USES_TLS, Encryption.isUsedBy(call, headers));
+                Context context = Context.current().withValue(CALLER_USES_TLS, TlsIndicator.isUsedBy(call, headers));
                 return Contexts.interceptCall(context, call, headers, next);
             }
         };

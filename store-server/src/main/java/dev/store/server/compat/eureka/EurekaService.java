@@ -17,8 +17,8 @@ import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.ReadFilter;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.http.Calls;
 import dev.store.server.core.http.LargeBodies;
 import dev.store.server.core.http.Utf8Targets;
@@ -44,13 +44,13 @@ final class EurekaService implements WholeAnswers {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Calls store;
-    private final Gate authorizer;
+    private final Authorizer authorizer;
     private final Applications applications;
     private final EurekaWrites writes;
     private final ApplicationListCache allApplications;
     private final ApplicationListCache delta;
 
-    EurekaService(Calls store, Applications applications, RecentChanges changes, Gate authorizer, Records records) {
+    EurekaService(Calls store, Applications applications, RecentChanges changes, Authorizer authorizer, Records records) {
         this.authorizer = authorizer;
         this.store = store;
         this.applications = applications;

@@ -10,7 +10,7 @@ import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.stream.AdsStream;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.peer.v1.LocalClientsResponse;
 import dev.store.server.core.peer.v1.LocalDumpResponse;
 import dev.store.server.core.peer.v1.LocalResource;
@@ -40,12 +40,12 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
 
     @Override
     public void localClients(ListXdsClientsRequest request, StreamObserver<LocalClientsResponse> call) {
-        Replies.answer(call, () -> CompletableFuture.completedFuture(clients(request)));
+        UnaryResponses.respond(call, () -> CompletableFuture.completedFuture(clients(request)));
     }
 
     @Override
     public void localDump(XdsDumpRequest request, StreamObserver<LocalDumpResponse> call) {
-        Replies.answer(call, () -> CompletableFuture.completedFuture(dump(request)));
+        UnaryResponses.respond(call, () -> CompletableFuture.completedFuture(dump(request)));
     }
 
     LocalClientsResponse clients(ListXdsClientsRequest request) {

@@ -14,7 +14,7 @@ import dev.store.server.compat.xds.stream.NackMetrics;
 import dev.store.server.compat.xds.stream.RecordFreshness;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
 import dev.store.server.compat.xds.stream.XdsContext;
-import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -37,7 +37,7 @@ public final class XdsModule implements ServerModule {
 
     private final KnownServices services;
     private final TrafficPolicies policies;
-    private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
+    private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
     private final NackMetrics nacks = new NackMetrics();
     private final ServiceOutline outline;
     private final XdsClientRegistry registry;

@@ -19,10 +19,10 @@ import dev.store.raft.Replica;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.ReadFilter;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.auth.ReadFilter;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.peer.ClusterSurvey.Result;
 import dev.store.server.core.peer.v1.LocalClientsResponse;
@@ -41,11 +41,11 @@ import java.util.concurrent.CompletableFuture;
 final class XdsService implements BindableService {
     private final ClientList own;
     private final ClientSurvey survey;
-    private final Gate authorizer;
-    private final Headers headers;
+    private final Authorizer authorizer;
+    private final ResponseHeaders headers;
     private final Replica replica;
 
-    XdsService(ClientList own, ClientSurvey survey, Gate authorizer, Headers headers, Replica replica) {
+    XdsService(ClientList own, ClientSurvey survey, Authorizer authorizer, ResponseHeaders headers, Replica replica) {
         this.own = own;
         this.survey = survey;
         this.authorizer = authorizer;
@@ -56,15 +56,15 @@ final class XdsService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(XdsGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(
+                .unary(
                         XdsGrpc.getListClientsMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
                         this::list)
-                .answer(
+                .unary(
                         XdsGrpc.getDumpMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
                         this::dump)
-                .answer(XdsGrpc.getBootstrapMethod(), Rule.known(), this::bootstrap)
+                .unary(XdsGrpc.getBootstrapMethod(), MethodPermission.anyPermission(), this::bootstrap)
                 .bound();
     }
 

@@ -12,7 +12,7 @@ import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;

@@ -6,7 +6,7 @@ import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Credential;
 import dev.store.raft.access.Credentials;
 import dev.store.raft.v1.AccessLoginRecord;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class LoginRenewal {
 
     /** Counts a token as in use until the returned action runs, which must happen exactly once. */
     public Runnable hold(String token) {
-        long id = Credential.id(Gate.hash(token));
+        long id = Credential.id(Authorizer.hash(token));
         held.merge(id, 1, Integer::sum);
         return () -> held.computeIfPresent(id, (key, calls) -> calls == 1 ? null : calls - 1);
     }

@@ -12,7 +12,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessLoginRecord;
 import dev.store.raft.v1.AccessUserRecord;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +118,7 @@ public final class Logins {
 
     CompletableFuture<Login> record(String user, String stored, long lifeMs, String origin) {
         String token = TokenSecrets.ofLogin();
-        Credential credential = new Credential(user, Gate.hash(token), System.currentTimeMillis() + lifeMs);
+        Credential credential = new Credential(user, Authorizer.hash(token), System.currentTimeMillis() + lifeMs);
         return accounts.change(JOB, draft -> {
                     requirePasswordUnchanged(draft, user, stored);
                     makeRoom(draft, user, origin);

@@ -3,7 +3,7 @@ package dev.store.server.core.access;
 import dev.store.raft.access.BuiltInRoles;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessTokenRecord;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -40,7 +40,7 @@ public final class RecoveryToken implements Consumer<AccountDraft> {
                 RecordKind.TOKEN,
                 name,
                 AccessTokenRecord.newBuilder()
-                        .setHash(Gate.hash(secret))
+                        .setHash(Authorizer.hash(secret))
                         .addRoles(BuiltInRoles.ADMINISTRATOR)
                         .setExpiresAtMs(System.currentTimeMillis() + LIFETIME.toMillis())
                         .setCreatedBy(draft.principal())

@@ -3,7 +3,7 @@ package dev.store.server.core.access;
 import dev.store.api.Limits;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -99,6 +99,6 @@ public final class SharedLogins {
      */
     private boolean exists(Logins.Login login) {
         return replica.info().revision() < login.revision()
-                || replica.access().credentials().find(Gate.hash(login.token())) != null;
+                || replica.access().credentials().find(Authorizer.hash(login.token())) != null;
     }
 }

@@ -6,7 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessTokenRecord;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ public record TokenCreation(String name, List<String> roles, long expiresAtMs, S
                 RecordKind.TOKEN,
                 name,
                 AccessTokenRecord.newBuilder()
-                        .setHash(Gate.hash(secret))
+                        .setHash(Authorizer.hash(secret))
                         .addAllRoles(roles)
                         .setExpiresAtMs(expiresAtMs)
                         .setCreatedBy(draft.principal())

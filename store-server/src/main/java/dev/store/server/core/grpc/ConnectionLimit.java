@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * open, and would otherwise be rejected forever.
  */
 final class ConnectionLimit extends ServerTransportFilter implements ServerInterceptor {
-    private static final Attributes.Key<Place> PLACE = Attributes.Key.create("store-connection-place");
+    private static final Attributes.Key<Slot> SLOT = Attributes.Key.create("store-connection-place");
 
     private final int max;
     private final AtomicInteger taken = new AtomicInteger();
 
     /** Tracks whether a connection holds a slot. */
-    private final class Place {
+    private final class Slot {
         private boolean admitted;
         private boolean gone;
 
@@ -54,23 +54,23 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
 
     @Override
     public Attributes transportReady(Attributes attributes) {
-        return attributes.toBuilder().set(PLACE, new Place()).build();
+        return attributes.toBuilder().set(SLOT, new Slot()).build();
     }
 
     @Override
     public void transportTerminated(Attributes attributes) {
         // Null if the connection broke before it was ready, in which case it was never counted.
-        Place place = attributes == null ? null : attributes.get(PLACE);
-        if (place != null) {
-            place.leave();
+        Slot slot = attributes == null ? null : attributes.get(SLOT);
+        if (slot != null) {
+            slot.leave();
         }
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Place place = call.getAttributes().get(PLACE);
-        if (place != null && !place.admitted()) {
+        Slot slot = call.getAttributes().get(SLOT);
+        if (slot != null && !slot.admitted()) {
             throw new StoreException(
                     ErrorCode.OVERLOADED, "connections: more than " + max + " (expected: at most " + max + ")");
         }

@@ -22,7 +22,7 @@ public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T
     /** Writes a serialized response. */
     @FunctionalInterface
     public interface Writer<T> {
-        void write(T answer, OutputStream target) throws IOException;
+        void write(T response, OutputStream target) throws IOException;
     }
 
     /**
@@ -37,8 +37,8 @@ public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T
     }
 
     @Override
-    public InputStream stream(T answer) {
-        return new EncodedStream(answer);
+    public InputStream stream(T response) {
+        return new EncodedStream(response);
     }
 
     /** Never called, because a server does not parse its own responses. */
@@ -48,27 +48,27 @@ public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T
     }
 
     private final class EncodedStream extends InputStream implements Drainable, KnownLength {
-        private @Nullable T answer;
+        private @Nullable T response;
         private @Nullable InputStream partial;
 
-        EncodedStream(T answer) {
-            this.answer = answer;
+        EncodedStream(T response) {
+            this.response = response;
         }
 
         @Override
         public int drainTo(OutputStream target) throws IOException {
-            T whole = answer;
+            T whole = response;
             if (whole == null) {
                 return partial == null ? 0 : Math.toIntExact(partial.transferTo(target));
             }
-            answer = null;
+            response = null;
             writer.write(whole, target);
             return size.applyAsInt(whole);
         }
 
         @Override
         public int available() throws IOException {
-            T whole = answer;
+            T whole = response;
             return whole != null ? size.applyAsInt(whole) : partial == null ? 0 : partial.available();
         }
 

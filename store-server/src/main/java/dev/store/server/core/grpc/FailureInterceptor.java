@@ -23,16 +23,16 @@ import org.slf4j.LoggerFactory;
 final class FailureInterceptor implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(FailureInterceptor.class);
 
-    private final CallFigures figures;
+    private final CallMetrics metrics;
 
-    FailureInterceptor(CallFigures figures) {
-        this.figures = figures;
+    FailureInterceptor(CallMetrics metrics) {
+        this.metrics = metrics;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        GuardedCall<Q, A> guarded = new GuardedCall<>(call, figures.of(call.getMethodDescriptor()));
+        GuardedCall<Q, A> guarded = new GuardedCall<>(call, metrics.of(call.getMethodDescriptor()));
         try {
             return new GuardedListener<>(next.startCall(guarded, headers), guarded);
         } catch (RuntimeException e) {
@@ -44,7 +44,7 @@ final class FailureInterceptor implements ServerInterceptor {
     /** A call that is closed at most once. The first close wins. */
     private static final class GuardedCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         private final AtomicBoolean closed = new AtomicBoolean();
-        private final CallFigures.OfMethod figures;
+        private final CallMetrics.MethodMetrics metrics;
         private final long startedAt = System.nanoTime();
         /**
          * A call that completes and is cancelled at the same moment may be counted twice. That is cheaper than a lock
@@ -52,9 +52,9 @@ final class FailureInterceptor implements ServerInterceptor {
          */
         private volatile boolean counted;
 
-        GuardedCall(ServerCall<Q, A> call, CallFigures.OfMethod figures) {
+        GuardedCall(ServerCall<Q, A> call, CallMetrics.MethodMetrics metrics) {
             super(call);
-            this.figures = figures;
+            this.metrics = metrics;
         }
 
         /** Counts a cancellation by the client. The handler may or may not close the call afterwards. */
@@ -67,7 +67,7 @@ final class FailureInterceptor implements ServerInterceptor {
         private void count(Status.Code code) {
             if (!counted) {
                 counted = true;
-                figures.ended(code, System.nanoTime() - startedAt);
+                metrics.completed(code, System.nanoTime() - startedAt);
             }
         }
 

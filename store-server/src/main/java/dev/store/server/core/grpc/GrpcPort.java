@@ -1,7 +1,20 @@
 package dev.store.server.core.grpc;
 
 import dev.store.api.Limits;
+import dev.store.server.core.auth.AuthorizedHandler;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.CallerResolver;
+import dev.store.server.core.auth.ClientCertificateFilter;
+import dev.store.server.core.auth.MemberCertificateCheck;
+import dev.store.server.core.memory.LargeResponseInterceptor;
+import dev.store.server.core.memory.OpenCalls;
+import dev.store.server.core.memory.ResponseMemory;
+import dev.store.server.core.memory.SocketBufferAllocator;
 import dev.store.server.core.tls.NodeTls;
+import dev.store.server.core.tracing.CallTracer;
+import dev.store.server.core.tracing.TracingInterceptor;
+import dev.store.server.core.transport.ConnectionRegistry;
+import dev.store.server.core.transport.HttpHandover;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import io.grpc.BindableService;
@@ -39,16 +52,16 @@ public final class GrpcPort {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Header with which a protocol adapter of this process names the address of its client. */
-    public static final Metadata.Key<String> FOR = Callers.FOR;
+    public static final Metadata.Key<String> CLIENT_ADDRESS = CallerResolver.CLIENT_ADDRESS;
 
     /** Header with which a protocol adapter of this process names its interface. */
-    public static final Metadata.Key<String> INTERFACE = Callers.INTERFACE;
+    public static final Metadata.Key<String> INTERFACE = CallerResolver.INTERFACE;
 
     /** Header with which a protocol adapter of this process names the HTTP request that it serves. */
-    public static final Metadata.Key<String> ROUTE = Callers.ROUTE;
+    public static final Metadata.Key<String> ROUTE = CallerResolver.ROUTE;
 
     /** How often members ping each other on this port. */
-    public static final Duration MEMBERS_PING = Duration.ofSeconds(10);
+    public static final Duration PEER_PING_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * How many bytes of a connection are framed before they are written (WeightedFairQueueByteDistributor asks the
@@ -58,7 +71,7 @@ public final class GrpcPort {
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 512 << 10);
 
     private final NettyServerBuilder builder;
-    private final Gate gate;
+    private final Authorizer authorizer;
     /** The interceptors of public services. The last one runs first. */
     private final List<ServerInterceptor> checks = new ArrayList<>();
 
@@ -66,12 +79,12 @@ public final class GrpcPort {
     private final List<ServerInterceptor> memberChecks = new ArrayList<>();
 
     private List<ServerInterceptor> tracing = List.of();
-    private final CallFigures figures = new CallFigures();
-    private final FailureInterceptor failures = new FailureInterceptor(figures);
+    private final CallMetrics metrics = new CallMetrics();
+    private final FailureInterceptor failures = new FailureInterceptor(metrics);
     private final ConnectionLimit connections;
-    private final Connections open = new Connections();
+    private final ConnectionRegistry open = new ConnectionRegistry();
     private final OpenCalls calls = OpenCalls.ofHeap();
-    private final LargeAnswers answers;
+    private final LargeResponseInterceptor responses;
     private final List<String> services = new ArrayList<>();
     private final List<ServerServiceDefinition> guarded = new ArrayList<>();
 
@@ -80,20 +93,20 @@ public final class GrpcPort {
      *
      * @param eventLoops the threads that accept connections and handle calls
      * @param maxRequestBytes the size limit for requests to public services
-     * @param gate the authorizer of all calls to public services
+     * @param authorizer the authorizer of all calls to public services
      */
-    public GrpcPort(ClientSettings settings, EventLoopGroup eventLoops, long maxRequestBytes, Gate gate) {
-        this.gate = gate;
+    public GrpcPort(ClientSettings settings, EventLoopGroup eventLoops, long maxRequestBytes, Authorizer authorizer) {
+        this.authorizer = authorizer;
         Endpoint listen = settings.listen();
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
         connections = new ConnectionLimit(settings.maxConnections());
-        answers = new LargeAnswers(AnswerMemory.ofProcess(), open::cutOff, LargeAnswers.PATIENCE);
+        responses = new LargeResponseInterceptor(ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
         builder = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
                 .bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
                 .channelFactory(open::listener)
                 .directExecutor()
-                .withChildOption(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
+                .withChildOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_HEADER_BYTES)
@@ -104,7 +117,7 @@ public final class GrpcPort {
                 .permitKeepAliveTime(permittedMillis(settings.minKeepaliveInterval()), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addTransportFilter(connections)
-                .addTransportFilter(gate.transportFilter());
+                .addTransportFilter(authorizer.transportFilter());
     }
 
     /** Adds an interceptor to the public services that are added after this call. */
@@ -120,16 +133,16 @@ public final class GrpcPort {
     }
 
     /** Enables TLS, and requires a member certificate for peer calls. Call it before adding peer services. */
-    public GrpcPort serveTls(NodeTls tls) {
-        open.passTls(tls);
-        MemberCertificates members = new MemberCertificates(open::of, tls);
-        builder.addTransportFilter(members).addTransportFilter(new CertificateName(open::of));
+    public GrpcPort enableTls(NodeTls tls) {
+        open.enableTls(tls);
+        MemberCertificateCheck members = new MemberCertificateCheck(open::of, tls);
+        builder.addTransportFilter(members).addTransportFilter(new ClientCertificateFilter(open::of));
         return checkMembers(members);
     }
 
     /** Enables HTTP/1 on this port. Without it, gRPC closes HTTP/1 connections. */
-    public GrpcPort passHttp(HttpHandover handover) {
-        open.passHttp(handover);
+    public GrpcPort enableHttp(HttpHandover handover) {
+        open.enableHttp(handover);
         return this;
     }
 
@@ -138,7 +151,7 @@ public final class GrpcPort {
      * would be closed with all forwarded requests.
      */
     static long permittedMillis(Duration wanted) {
-        return Math.min(wanted.toMillis(), MEMBERS_PING.toMillis() / 2);
+        return Math.min(wanted.toMillis(), PEER_PING_INTERVAL.toMillis() / 2);
     }
 
     /** Enables tracing for the public services that are added after this call. */
@@ -152,7 +165,7 @@ public final class GrpcPort {
         return add(service.bindService());
     }
 
-    /** Adds a public service. Fails if one of its methods has no {@link Rule}. */
+    /** Adds a public service. Fails if one of its methods has no {@link dev.store.server.core.auth.MethodPermission}. */
     public GrpcPort add(ServerServiceDefinition service) {
         AuthorizedHandler.requireForAll(service);
         services.add(service.getServiceDescriptor().getName());
@@ -176,12 +189,12 @@ public final class GrpcPort {
      * call limits do not apply, because clients' reads and writes depend on peer calls.
      */
     public GrpcPort addInternal(BindableService service) {
-        return addGuarded(ServerInterceptors.intercept(service, memberChecks), answers, failures);
+        return addGuarded(ServerInterceptors.intercept(service, memberChecks), responses, failures);
     }
 
     /** The authorizer of this port. */
-    public Gate gate() {
-        return gate;
+    public Authorizer authorizer() {
+        return authorizer;
     }
 
     /** The client calls in flight. */
@@ -190,8 +203,8 @@ public final class GrpcPort {
     }
 
     /** The call metrics, including peer calls. */
-    public CallFigures figures() {
-        return figures;
+    public CallMetrics metrics() {
+        return metrics;
     }
 
     /** The names of the public services that were added. */
@@ -209,17 +222,17 @@ public final class GrpcPort {
      * Starts an in-process server with the same services, for protocol adapters. A network connection would put all of
      * an adapter's clients under one connection's call limit, and would use a client's connection slot.
      */
-    public Server startWithin(String name) throws IOException {
+    public Server startInProcess(String name) throws IOException {
         return InProcessServerBuilder.forName(name)
                 .directExecutor()
-                .addTransportFilter(gate.transportFilter())
+                .addTransportFilter(authorizer.transportFilter())
                 .addServices(guarded)
                 .build()
                 .start();
     }
 
     private GrpcPort addPublic(ServerServiceDefinition service) {
-        List<ServerInterceptor> guards = new ArrayList<>(List.of(answers, connections, calls, failures));
+        List<ServerInterceptor> guards = new ArrayList<>(List.of(responses, connections, calls, failures));
         guards.addAll(tracing);
         return addGuarded(service, guards.toArray(ServerInterceptor[]::new));
     }
@@ -228,7 +241,7 @@ public final class GrpcPort {
         // Requests are parsed inside the interceptors, so that a malformed request is handled like any other failure.
         // The last interceptor sees the call first, so it also maps the failures of the others.
         guarded.add(ServerInterceptors.intercept(
-                ServerInterceptors.useMarshalledMessages(service, new PassThrough()), guards));
+                ServerInterceptors.useMarshalledMessages(service, new PassThroughMarshaller()), guards));
         return this;
     }
 }

@@ -2,6 +2,9 @@ package dev.store.server.core.grpc;
 
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ClientCertificateFilter;
+import dev.store.server.core.auth.TlsIndicator;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -27,7 +30,7 @@ public final class LocalChannel implements AutoCloseable {
 
     private final Server services;
     private final ManagedChannel channel;
-    private final Gate gate;
+    private final Authorizer authorizer;
 
     /**
      * The remote end of a client's connection.
@@ -64,20 +67,20 @@ public final class LocalChannel implements AutoCloseable {
 
     /** Starts an in-process server with the port's services, and connects to it. */
     public LocalChannel(GrpcPort grpc) throws IOException {
-        gate = grpc.gate();
+        authorizer = grpc.authorizer();
         String name = "local-" + UUID.randomUUID();
-        services = grpc.startWithin(name);
+        services = grpc.startInProcess(name);
         channel = InProcessChannelBuilder.forName(name).build();
     }
 
     /** Returns a channel whose calls are authenticated as the client. */
     public Channel as(Client client) {
         Metadata headers = origin(client);
-        putIfPresent(headers, Gate.AUTHORIZATION, client.credential());
+        putIfPresent(headers, Authorizer.AUTHORIZATION, client.credential());
         putIfPresent(headers, TRACE_PARENT, client.traceParent());
         putIfPresent(headers, TRACE_STATE, client.traceState());
-        putIfPresent(headers, Encryption.HEADER, client.peer().encrypted() ? "true" : null);
-        putIfPresent(headers, CertificateName.HEADER, client.peer().certificateName());
+        putIfPresent(headers, TlsIndicator.HEADER, client.peer().encrypted() ? "true" : null);
+        putIfPresent(headers, ClientCertificateFilter.HEADER, client.peer().certificateName());
         return withHeaders(headers);
     }
 
@@ -94,8 +97,8 @@ public final class LocalChannel implements AutoCloseable {
      */
     public CompletableFuture<Caller> authorize(Client client, String transport, BiConsumer<PermissionSet, Caller> check) {
         Metadata credential = new Metadata();
-        putIfPresent(credential, Gate.AUTHORIZATION, client.credential());
-        return gate.admit(
+        putIfPresent(credential, Authorizer.AUTHORIZATION, client.credential());
+        return authorizer.authorize(
                 credential,
                 client.peer().certificateName(),
                 Caller.anonymous(client.peer().address(), transport).through(client.via(), client.route()),
@@ -109,7 +112,7 @@ public final class LocalChannel implements AutoCloseable {
 
     private static Metadata origin(Client client) {
         Metadata headers = new Metadata();
-        headers.put(GrpcPort.FOR, client.peer().address());
+        headers.put(GrpcPort.CLIENT_ADDRESS, client.peer().address());
         headers.put(GrpcPort.INTERFACE, client.via());
         headers.put(GrpcPort.ROUTE, client.route());
         return headers;

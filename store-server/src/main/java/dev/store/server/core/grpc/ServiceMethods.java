@@ -3,6 +3,15 @@ package dev.store.server.core.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.store.raft.Caller;
+import dev.store.server.core.auth.AuditedCall;
+import dev.store.server.core.auth.AuthorizedCall;
+import dev.store.server.core.auth.AuthorizedHandler;
+import dev.store.server.core.auth.AuthorizedMethod;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.CallerResolver;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.auth.ResponseCheck;
+import dev.store.server.core.stream.PipelinedStream;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -29,19 +38,19 @@ public final class ServiceMethods {
 
     /** Handles a unary request. A thrown exception is treated like a failed future. */
     @FunctionalInterface
-    public interface Answer<Q, A> {
-        CompletableFuture<A> answer(Caller caller, Q request);
+    public interface UnaryHandler<Q, A> {
+        CompletableFuture<A> unary(Caller caller, Q request);
     }
 
     /** Handles a request by writing any number of responses to the call, at any time. */
     @FunctionalInterface
-    public interface Serve<Q, A> {
+    public interface StreamingHandler<Q, A> {
         void serve(Caller caller, Q request, ServerCallStreamObserver<A> call);
     }
 
     /** Opens a stream of requests. Each request may name its own namespace, see {@link Caller#in}. */
     @FunctionalInterface
-    public interface Open<Q, A> {
+    public interface BidiHandler<Q, A> {
         StreamObserver<Q> open(Caller caller, ServerCallStreamObserver<A> call);
     }
 
@@ -56,28 +65,28 @@ public final class ServiceMethods {
     }
 
     /** Adds a unary method. */
-    public <Q extends Message, A> ServiceMethods answer(
-            MethodDescriptor<Q, A> method, Rule<? super Q> rule, Answer<Q, A> answer) {
+    public <Q extends Message, A> ServiceMethods unary(
+            MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, UnaryHandler<Q, A> response) {
         return serve(
-                method, rule, (caller, request, call) -> Replies.answer(call, () -> answer.answer(caller, request)));
+                method, rule, (caller, request, call) -> UnaryResponses.respond(call, () -> response.unary(caller, request)));
     }
 
     /** Adds a unary method whose handler returns a serialized response. */
-    public <Q extends Message> ServiceMethods answerEncoded(
-            MethodDescriptor<Q, ?> method, Rule<? super Q> rule, Answer<Q, ByteString> answer) {
-        return answer(encoded(method), rule, answer);
+    public <Q extends Message> ServiceMethods unaryEncoded(
+            MethodDescriptor<Q, ?> method, MethodPermission<? super Q> rule, UnaryHandler<Q, ByteString> response) {
+        return unary(encoded(method), rule, response);
     }
 
     /** Adds a single-request method whose handler writes serialized responses. */
     public <Q extends Message> ServiceMethods serveEncoded(
-            MethodDescriptor<Q, ?> method, Rule<? super Q> rule, Serve<Q, ByteString> serve) {
+            MethodDescriptor<Q, ?> method, MethodPermission<? super Q> rule, StreamingHandler<Q, ByteString> serve) {
         return serve(encoded(method), rule, serve);
     }
 
     /** Adds a single-request method, either unary or server-streaming. */
     public <Q extends Message, A> ServiceMethods serve(
-            MethodDescriptor<Q, A> method, Rule<? super Q> rule, Serve<Q, A> serve) {
-        Callers callers = Callers.of(method, via);
+            MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, StreamingHandler<Q, A> serve) {
+        CallerResolver callers = CallerResolver.of(method, via);
         boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
         return add(
                 method,
@@ -85,53 +94,53 @@ public final class ServiceMethods {
                 callers,
                 connected -> once
                         ? ServerCalls.asyncUnaryCall(
-                                (request, answers) -> serve.serve(callers.of(connected, request), request, of(answers)))
-                        : ServerCalls.asyncServerStreamingCall((request, answers) ->
-                                serve.serve(callers.of(connected, request), request, of(answers))));
+                                (request, responses) -> serve.serve(callers.of(connected, request), request, of(responses)))
+                        : ServerCalls.asyncServerStreamingCall((request, responses) ->
+                                serve.serve(callers.of(connected, request), request, of(responses))));
     }
 
     /** Adds a bidirectional streaming method. Each request is checked against the rule. */
     public <Q extends Message, A> ServiceMethods open(
-            MethodDescriptor<Q, A> method, Rule<? super Q> rule, Open<Q, A> open) {
+            MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, BidiHandler<Q, A> open) {
         return add(
                 method,
                 rule,
-                Callers.of(method, via),
-                caller -> ServerCalls.asyncBidiStreamingCall(answers -> open.open(caller, of(answers))));
+                CallerResolver.of(method, via),
+                caller -> ServerCalls.asyncBidiStreamingCall(responses -> open.open(caller, of(responses))));
     }
 
     /**
-     * Adds a streaming method with one response per request, see {@link AnsweredInOrder}.
+     * Adds a streaming method with one response per request, see {@link PipelinedStream}.
      *
-     * @param atOnce the maximum number of requests in flight
+     * @param maxInFlight the maximum number of requests in flight
      */
-    public <Q extends Message, A> ServiceMethods answerInOrder(
-            MethodDescriptor<Q, A> method, Rule<? super Q> rule, int atOnce, Answer<Q, A> answer) {
-        Callers callers = Callers.of(method, via);
+    public <Q extends Message, A> ServiceMethods pipelined(
+            MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, int maxInFlight, UnaryHandler<Q, A> response) {
+        CallerResolver callers = CallerResolver.of(method, via);
         return open(
                 method,
                 rule,
-                (caller, call) -> AnsweredInOrder.start(
-                        call, atOnce, request -> answer.answer(callers.of(caller, request), request)));
+                (caller, call) -> PipelinedStream.start(
+                        call, maxInFlight, request -> response.unary(callers.of(caller, request), request)));
     }
 
     private <Q extends Message, A> ServiceMethods add(
             MethodDescriptor<Q, A> method,
-            Rule<? super Q> rule,
-            Callers callers,
+            MethodPermission<? super Q> rule,
+            CallerResolver callers,
             Function<Caller, ServerCallHandler<Q, A>> handler) {
         boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
-        GatedMethod<Q> gated = new GatedMethod<>(rule, callers, ResponseCheck.of(asGenerated(method)));
+        AuthorizedMethod<Q> authorized = new AuthorizedMethod<>(rule, callers, ResponseCheck.of(asGenerated(method)));
         methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>((call, headers) -> {
-            Gate gate = Callers.gate(call);
+            Authorizer authorizer = CallerResolver.authorizer(call);
             // A stream may still be open when access control is turned on, so it is always wrapped. Unary calls are
             // short, and skip the wrapper while access control is off.
             BiFunction<Caller, ServerCall<Q, A>, ServerCall.Listener<Q>> serve =
-                    (caller, served) -> RecordedCall.handler(gate, rule, caller, handler.apply(caller))
+                    (caller, served) -> AuditedCall.handler(authorizer, rule, caller, handler.apply(caller))
                             .startCall(served, headers);
-            return once && gate.isOpen()
-                    ? serve.apply(callers.of(gate, call, headers).caller(), call)
-                    : GatedCall.start(gate, gated, call, headers, serve);
+            return once && authorizer.isAccessControlOff()
+                    ? serve.apply(callers.of(authorizer, call, headers).caller(), call)
+                    : AuthorizedCall.start(authorizer, authorized, call, headers, serve);
         })));
         return this;
     }
@@ -145,13 +154,13 @@ public final class ServiceMethods {
                         method.getFullMethodName() + " is not a method of " + generated.getName()));
     }
 
-    private static <A> ServerCallStreamObserver<A> of(StreamObserver<A> answers) {
-        return (ServerCallStreamObserver<A>) answers;
+    private static <A> ServerCallStreamObserver<A> of(StreamObserver<A> responses) {
+        return (ServerCallStreamObserver<A>) responses;
     }
 
     private static <Q> MethodDescriptor<Q, ByteString> encoded(MethodDescriptor<Q, ?> method) {
         return method.toBuilder(
-                        method.getRequestMarshaller(), new EncodedMarshaller<>(ByteString::size, Uncopied::write))
+                        method.getRequestMarshaller(), new EncodedMarshaller<>(ByteString::size, ZeroCopy::write))
                 .build();
     }
 

@@ -1,7 +1,7 @@
 package dev.store.server.core.health;
 
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.ForeignServices;
+import dev.store.server.core.auth.ThirdPartyServices;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -40,7 +40,7 @@ public final class HealthMonitor {
 
     /** The health service, which is public. */
     public BindableService service() {
-        return () -> ForeignServices.open(health.getHealthService().bindService());
+        return () -> ThirdPartyServices.open(health.getHealthService().bindService());
     }
 
     /** Updates the readiness from the replica. Call it a few times a second. */

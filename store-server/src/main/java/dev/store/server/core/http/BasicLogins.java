@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.LoginRequest;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ final class BasicLogins {
 
     private record Login(String token, long madeAtMs, long expiresAtMs) {}
 
-    private final Gate gate;
+    private final Authorizer gate;
     private final Calls calls;
 
     /** Salts the cache keys, so that passwords cannot be looked up from them even though the hash function is known. */
@@ -47,7 +47,7 @@ final class BasicLogins {
         }
     };
 
-    BasicLogins(Gate gate, Calls calls) {
+    BasicLogins(Authorizer gate, Calls calls) {
         this.gate = gate;
         this.calls = calls;
     }
@@ -65,7 +65,7 @@ final class BasicLogins {
      * control is enforced.
      */
     CompletableFuture<HttpRequest> logIn(ServiceRequestContext context, HttpRequest request, String credentials) {
-        ByteString key = Gate.hash(salt + credentials);
+        ByteString key = Authorizer.hash(salt + credentials);
         Login login = find(key);
         if (login != null) {
             return CompletableFuture.completedFuture(with(context, request, login.token()));
@@ -97,7 +97,7 @@ final class BasicLogins {
             long now = System.currentTimeMillis();
             boolean lives = now < login.expiresAtMs() - SPARE_MS
                     && (now - login.madeAtMs() < HEARD_MS
-                            || gate.table().credentials().find(Gate.hash(login.token())) != null);
+                            || gate.table().credentials().find(Authorizer.hash(login.token())) != null);
             if (!lives) {
                 known.remove(key);
             }

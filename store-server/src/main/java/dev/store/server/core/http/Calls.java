@@ -10,7 +10,7 @@ import dev.store.api.v1.LoginResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.grpc.LocalChannel;
 import io.grpc.CallOptions;
@@ -36,10 +36,10 @@ public final class Calls implements AutoCloseable {
     private static final int LIMIT_SECONDS = 10;
 
     private final LocalChannel channel;
-    private final Gate gate;
+    private final Authorizer gate;
 
     Calls(GrpcPort grpc) throws IOException {
-        gate = grpc.gate();
+        gate = grpc.authorizer();
         channel = new LocalChannel(grpc);
     }
 
@@ -83,7 +83,7 @@ public final class Calls implements AutoCloseable {
     }
 
     /** The authorizer of the calls. */
-    Gate gate() {
+    Authorizer gate() {
         return gate;
     }
 

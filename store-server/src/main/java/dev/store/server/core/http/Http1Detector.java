@@ -1,6 +1,6 @@
 package dev.store.server.core.http;
 
-import dev.store.server.core.grpc.EarlyHalfClose;
+import dev.store.server.core.transport.EarlyHalfClose;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;

@@ -1,6 +1,6 @@
 package dev.store.server.core.http;
 
-import dev.store.server.core.grpc.HttpHandover;
+import dev.store.server.core.transport.HttpHandover;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,10 +9,10 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.store.api.Limits;
-import dev.store.server.core.grpc.EarlyHalfClose;
 import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.core.grpc.HttpHandover;
 import dev.store.server.core.tls.NodeTls;
+import dev.store.server.core.transport.EarlyHalfClose;
+import dev.store.server.core.transport.HttpHandover;
 import dev.store.server.settings.Endpoint;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelPipeline;
@@ -106,7 +106,7 @@ public final class HttpPort {
      */
     HttpServer startBehind() throws IOException {
         ServerBuilder builder = Server.builder().decorator(NoWebPages::new).childChannelPipelineCustomizer(pipeline -> {
-            if (!HttpHandover.hasBrought(pipeline.channel())) {
+            if (!HttpHandover.wasHandedOver(pipeline.channel())) {
                 var unused = pipeline.channel().close();
             }
         });

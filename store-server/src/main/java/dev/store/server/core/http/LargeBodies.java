@@ -9,7 +9,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.server.core.grpc.AnswerMemory;
+import dev.store.server.core.memory.ResponseMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Bounds the memory of large HTTP responses.
  *
  * <p>A response takes several times its size while it is being built and serialized, so a request needs a permit for
- * that phase. Afterwards the response counts against the {@link AnswerMemory} until the client has read it. A request
+ * that phase. Afterwards the response counts against the {@link ResponseMemory} until the client has read it. A request
  * holds no data while it waits: its partial result is dropped, and built again once it has a permit.
  */
 public final class LargeBodies {
@@ -85,7 +85,7 @@ public final class LargeBodies {
         if (bytes < BYTES || TURNS.isHeldBy(request)) {
             return;
         }
-        if (!AnswerMemory.ofProcess().hasRoom() || !TURNS.take(request)) {
+        if (!ResponseMemory.ofProcess().hasRoom() || !TURNS.take(request)) {
             throw new NotNow();
         }
         leaveInTheEnd(request);
@@ -99,7 +99,7 @@ public final class LargeBodies {
                 .orTimeout(PATIENCE.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(failure instanceof TimeoutException ? tooMany() : failure))
-                .thenCompose(come -> AnswerMemory.ofProcess().room(Duration.ofNanos(end - System.nanoTime())));
+                .thenCompose(come -> ResponseMemory.ofProcess().awaitRoom(Duration.ofNanos(end - System.nanoTime())));
     }
 
     private static StoreException tooMany() {
@@ -130,8 +130,8 @@ public final class LargeBodies {
     /** Charges the memory budget and releases the permit, for a route that writes its response itself. */
     public static void hold(ServiceRequestContext request, int bytes) {
         if (bytes >= BYTES) {
-            AnswerMemory memory = AnswerMemory.ofProcess();
-            AnswerMemory.Held held = memory.hold(bytes, () -> cutOff(request));
+            ResponseMemory memory = ResponseMemory.ofProcess();
+            ResponseMemory.Reservation held = memory.hold(bytes, () -> cutOff(request));
             // A response completes as soon as it is in the connection's buffer. The request log completes only when
             // that buffer has been written.
             var unused = request.log().whenComplete().thenRun(() -> memory.release(held));

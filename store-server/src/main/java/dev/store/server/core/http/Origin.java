@@ -1,7 +1,7 @@
 package dev.store.server.core.http;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.server.core.grpc.CertificateName;
+import dev.store.server.core.auth.ClientCertificateFilter;
 import dev.store.server.core.tls.NodeTls;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
@@ -30,7 +30,7 @@ record Origin(String address, @Nullable String certificateName, boolean encrypte
             int zone = address.indexOf('%');
             origin = new Origin(
                     zone < 0 ? address : address.substring(0, zone),
-                    CertificateName.of(connection),
+                    ClientCertificateFilter.of(connection),
                     NodeTls.isEncrypted(connection));
             known.set(origin);
         }

@@ -1,6 +1,6 @@
 package dev.store.server.core.http;
 
-import dev.store.server.core.grpc.HttpHandover;
+import dev.store.server.core.transport.HttpHandover;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;
@@ -35,7 +35,7 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
         if (channel instanceof ServerChannel) {
             listener = channel;
         }
-        if (!HttpHandover.hasBrought(channel)) {
+        if (!HttpHandover.wasHandedOver(channel)) {
             return super.register(channel);
         }
         // The server has just added a handler, which is installed on the connection's previous event loop. That must

@@ -1,22 +1,22 @@
 package dev.store.server.core.metrics;
 
-import dev.store.server.core.grpc.CallFigures;
+import dev.store.server.core.grpc.CallMetrics;
 import io.grpc.Status;
 
 /** Exports the per-method call metrics of all interfaces. */
 final class CallsByMethod implements Measured {
-    private final CallFigures calls;
+    private final CallMetrics calls;
 
-    CallsByMethod(CallFigures calls) {
+    CallsByMethod(CallMetrics calls) {
         this.calls = calls;
     }
 
     @Override
     public void measure(Figures figures) {
-        double[] ranges = CallFigures.OfMethod.ranges();
-        for (CallFigures.OfMethod each : calls.all()) {
+        double[] ranges = CallMetrics.MethodMetrics.bucketBounds();
+        for (CallMetrics.MethodMetrics each : calls.all()) {
             for (Status.Code code : Status.Code.values()) {
-                long count = each.ended(code);
+                long count = each.completed(code);
                 if (count > 0) {
                     figures.counter(
                             "store_calls",
@@ -35,7 +35,7 @@ final class CallsByMethod implements Measured {
                         "store_call_seconds",
                         "Duration of unary calls.",
                         ranges,
-                        each.lasted(),
+                        each.latency(),
                         each.seconds(),
                         "service",
                         each.service(),

@@ -8,7 +8,7 @@ import dev.store.api.v1.StorageFigures;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.watch.WatchStats;
-import dev.store.server.core.grpc.NodeFigures;
+import dev.store.server.core.grpc.NodeStatusReporter;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,9 +21,9 @@ final class MemberFigures implements Measured {
             MemberRole.MEMBER_ROLE_LEARNER);
 
     private final Replica replica;
-    private final NodeFigures node;
+    private final NodeStatusReporter node;
 
-    MemberFigures(Replica replica, NodeFigures node) {
+    MemberFigures(Replica replica, NodeStatusReporter node) {
         this.replica = replica;
         this.node = node;
     }

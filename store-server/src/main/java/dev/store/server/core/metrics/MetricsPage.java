@@ -7,9 +7,9 @@ import com.linecorp.armeria.common.MediaType;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.CallFigures;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.NodeFigures;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.grpc.CallMetrics;
+import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.http.Calls;
 import dev.store.server.core.http.Guest;
 import dev.store.server.core.http.HttpErrors;
@@ -27,8 +27,8 @@ public final class MetricsPage implements Guest {
     private static final MediaType TEXT = MediaType.parse("text/plain; version=0.0.4; charset=utf-8");
 
     private final Replica replica;
-    private final NodeFigures node;
-    private final CallFigures calls;
+    private final NodeStatusReporter node;
+    private final CallMetrics calls;
     private final Refusals refusals = new Refusals();
     private final List<Measured> more;
     private @Nullable List<Measured> parts;
@@ -40,7 +40,7 @@ public final class MetricsPage implements Guest {
      * @param calls the gRPC call metrics
      * @param more further metric sources of this node
      */
-    public MetricsPage(Replica replica, NodeFigures node, CallFigures calls, Gate gate, List<Measured> more) {
+    public MetricsPage(Replica replica, NodeStatusReporter node, CallMetrics calls, Authorizer gate, List<Measured> more) {
         this.replica = replica;
         this.node = node;
         this.calls = calls;

@@ -2,16 +2,16 @@ package dev.store.server.core.metrics;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the calls that were denied, or would have been denied if access control were enforced. */
-final class Refusals implements Measured, Gate.Observer {
+final class Refusals implements Measured, Authorizer.DenialListener {
     private final LongAdder refused = new LongAdder();
     private final LongAdder observed = new LongAdder();
 
     @Override
-    public void refused(Caller caller, String method, StoreException reason, boolean enforced) {
+    public void denied(Caller caller, String method, StoreException reason, boolean enforced) {
         (enforced ? refused : observed).increment();
     }
 

@@ -4,13 +4,13 @@ import dev.store.api.v1.MemberRole;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.core.access.Accounts;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.NodeFigures;
-import dev.store.server.core.grpc.NodeThreads;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.concurrent.NodeThreads;
+import dev.store.server.core.grpc.NodeStatusReporter;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.quota.Quotas;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import dev.store.server.settings.ServerSettings;
@@ -35,15 +35,15 @@ import java.time.Duration;
 public record Core(
         ServerSettings settings,
         Replica replica,
-        Gate gate,
+        Authorizer gate,
         Accounts accounts,
         Quotas quotas,
-        Headers headers,
+        ResponseHeaders headers,
         Reads reads,
         Records records,
         GrpcMembers members,
         SnapshotStreams snapshots,
-        NodeFigures figures,
+        NodeStatusReporter figures,
         NodeThreads threads) {
     /**
      * Runs a periodic job on the timer thread, but only while this member is the leader and is ready. The job must not block.

@@ -1,7 +1,7 @@
 package dev.store.server.core.module;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.grpc.MemoryUse;
+import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.settings.ServerSettings;

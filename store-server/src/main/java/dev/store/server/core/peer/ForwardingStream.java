@@ -3,7 +3,7 @@ package dev.store.server.core.peer;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.peer.v1.ForwardingGrpc;
 import dev.store.server.core.peer.v1.Outcome;
 import dev.store.server.core.peer.v1.OutcomeBatch;
@@ -124,7 +124,7 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
             return;
         }
         if (outcome.hasError()) {
-            waiting.result.completeExceptionally(Replies.toException(outcome.getError()));
+            waiting.result.completeExceptionally(UnaryResponses.toException(outcome.getError()));
         } else {
             waiting.result.complete(outcome);
         }

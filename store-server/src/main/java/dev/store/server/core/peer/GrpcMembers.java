@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberClients;
 import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.core.grpc.SocketBuffers;
+import dev.store.server.core.memory.SocketBufferAllocator;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.PeerSettings;
@@ -31,7 +31,7 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
     /** The largest result of a write, and the fields around it. */
     private static final int MAX_ANSWER_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
 
-    private static final long KEEPALIVE_SECONDS = GrpcPort.MEMBERS_PING.toSeconds();
+    private static final long KEEPALIVE_SECONDS = GrpcPort.PEER_PING_INTERVAL.toSeconds();
 
     private final EventLoopGroup eventLoops;
     private final ClusterGuard guard;
@@ -128,7 +128,7 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
                 .eventLoopGroup(eventLoops)
                 .channelType(NioSocketChannel.class)
-                .withOption(ChannelOption.ALLOCATOR, SocketBuffers.ofProcess())
+                .withOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 // The JVM's proxy settings are meant for identity providers and collectors, not for members.
                 .proxyDetector(address -> null)
                 .directExecutor()

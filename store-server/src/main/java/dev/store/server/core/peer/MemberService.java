@@ -12,7 +12,7 @@ import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.StateHashes;
 import dev.store.raft.v1.TimeToLiveReply;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.peer.v1.ChangeMembershipResponse;
 import dev.store.server.core.peer.v1.FollowingRequest;
 import dev.store.server.core.peer.v1.FollowingResponse;
@@ -49,12 +49,12 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void propose(Command request, StreamObserver<CommandResult> call) {
-        Replies.answer(call, () -> calls.propose(request));
+        UnaryResponses.respond(call, () -> calls.propose(request));
     }
 
     @Override
     public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> call) {
-        Replies.answer(call, () -> readIndex(request));
+        UnaryResponses.respond(call, () -> readIndex(request));
     }
 
     private CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
@@ -65,7 +65,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void standing(StandingRequest request, StreamObserver<StandingResponse> call) {
-        Replies.answer(call, this::standing);
+        UnaryResponses.respond(call, this::standing);
     }
 
     private CompletableFuture<StandingResponse> standing() {
@@ -90,7 +90,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void following(FollowingRequest request, StreamObserver<FollowingResponse> call) {
-        Replies.answer(call, () -> calls.followerStatus().thenApply(following -> FollowingResponse.newBuilder()
+        UnaryResponses.respond(call, () -> calls.followerStatus().thenApply(following -> FollowingResponse.newBuilder()
                 .setMember(following.member())
                 .setTerm(following.term())
                 .setLeader(following.leader())
@@ -103,23 +103,23 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void keepAlive(KeepAliveRequest request, StreamObserver<KeepAliveReply> call) {
-        Replies.answer(call, () -> calls.keepAlive(request.getNamespace(), request.getLeaseIdsList()));
+        UnaryResponses.respond(call, () -> calls.keepAlive(request.getNamespace(), request.getLeaseIdsList()));
     }
 
     @Override
     public void timeToLive(TimeToLiveRequest request, StreamObserver<TimeToLiveReply> call) {
-        Replies.answer(call, () -> calls.timeToLive(request.getNamespace(), request.getLeaseId()));
+        UnaryResponses.respond(call, () -> calls.timeToLive(request.getNamespace(), request.getLeaseId()));
     }
 
     @Override
     public void changeMembership(MembershipChange request, StreamObserver<ChangeMembershipResponse> call) {
-        Replies.answer(call, () -> calls.changeMembership(request)
+        UnaryResponses.respond(call, () -> calls.changeMembership(request)
                 .thenApply(done -> ChangeMembershipResponse.getDefaultInstance()));
     }
 
     @Override
     public void transferLeadership(TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> call) {
-        Replies.answer(call, () -> calls.transferLeadership(request.getAsker(), request.getName())
+        UnaryResponses.respond(call, () -> calls.transferLeadership(request.getAsker(), request.getName())
                 .thenApply(leader -> TransferLeadershipResponse.newBuilder()
                         .setLeader(leader)
                         .build()));
@@ -128,7 +128,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
         // Members of older versions expect the Raft peer id in the field where clients get the member name.
-        Replies.answer(call, () -> calls.status()
+        UnaryResponses.respond(call, () -> calls.status()
                 .thenCombine(calls.currentTerm(), (status, standing) -> figures.apply(status).toBuilder()
                         .setName(standing.member())
                         .build()));
@@ -136,6 +136,6 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void stateHashes(StateHashesRequest request, StreamObserver<StateHashes> call) {
-        Replies.answer(call, calls::stateHashes);
+        UnaryResponses.respond(call, calls::stateHashes);
     }
 }

@@ -13,7 +13,7 @@ import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.read.Reads;
 import io.grpc.Context;
 import java.util.ArrayList;
 import java.util.Collection;

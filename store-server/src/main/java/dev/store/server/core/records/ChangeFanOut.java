@@ -1,6 +1,6 @@
 package dev.store.server.core.records;
 
-import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.concurrent.SerialTask;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,9 +4,9 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.CallDeadline;
+import dev.store.server.core.read.Reads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,7 +39,7 @@ public final class Records {
     public CompletableFuture<CommandResult> commit(Command command) {
         return feed.refusal(command)
                 .map(CompletableFuture::<CommandResult>failedFuture)
-                .orElseGet(() -> replica.propose(command, CallTime.left()).thenApply(Replies::successful));
+                .orElseGet(() -> replica.propose(command, CallDeadline.remaining()).thenApply(UnaryResponses::successful));
     }
 
     /**

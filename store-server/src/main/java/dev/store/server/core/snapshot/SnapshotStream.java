@@ -6,8 +6,8 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotHead;
 import dev.store.raft.SnapshotFile;
-import dev.store.server.core.grpc.AnswerStream;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.stream.ResponseStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * client must read at least {@value #LEAST_BYTES} bytes within {@value #LOOKS} progress checks, so that a stalled
  * client does not hold the file and a stream slot forever.
  */
-final class SnapshotStream extends AnswerStream<SnapshotChunk> {
+final class SnapshotStream extends ResponseStream<SnapshotChunk> {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStream.class);
 
     static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
@@ -39,7 +39,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
 
     private static final int CHUNK_BYTES = 256 * 1024;
 
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final boolean heartbeats;
     private final MessageDigest sha256 = newSha256();
 
@@ -60,7 +60,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
      * @param heartbeats whether the client understands empty chunks
      */
     SnapshotStream(
-            ServerCallStreamObserver<SnapshotChunk> call, Headers headers, Executor executor, boolean heartbeats) {
+            ServerCallStreamObserver<SnapshotChunk> call, ResponseHeaders headers, Executor executor, boolean heartbeats) {
         super(call, executor);
         this.headers = headers;
         this.heartbeats = heartbeats;
@@ -71,7 +71,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
         if (looks == null) {
             looks = timer.scheduleWithFixedDelay(
                     this::look, BETWEEN_LOOKS.toMillis(), BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
-            var unused = ended().thenRun(this::stopLooking);
+            var unused = whenClosed().thenRun(this::stopLooking);
             look();
         }
     }
@@ -107,7 +107,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
     }
 
     @Override
-    protected boolean mayBeLeft() {
+    protected boolean canCloseOnCancel() {
         return !writing || copy != null;
     }
 
@@ -125,7 +125,7 @@ final class SnapshotStream extends AnswerStream<SnapshotChunk> {
         while (isWritable()) {
             writeChunk(made);
         }
-        if (look && !ended().isDone()) {
+        if (look && !whenClosed().isDone()) {
             demandProgress();
         }
     }

@@ -7,7 +7,7 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +34,7 @@ public final class SnapshotStreams {
     private static final Duration CURRENT_WITHIN = Duration.ofSeconds(5);
 
     private final Replica replica;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final Path folder;
     private final Executor executor;
     private final ScheduledExecutorService timer;
@@ -49,7 +49,7 @@ public final class SnapshotStreams {
      * @param timer runs their heartbeats and progress checks
      */
     public SnapshotStreams(
-            Replica replica, Headers headers, Path folder, Executor executor, ScheduledExecutorService timer) {
+            Replica replica, ResponseHeaders headers, Path folder, Executor executor, ScheduledExecutorService timer) {
         this.replica = replica;
         this.headers = headers;
         this.folder = folder;
@@ -88,7 +88,7 @@ public final class SnapshotStreams {
         Path file = folder.resolve("snapshot-" + number.incrementAndGet() + ".part");
         SnapshotStream stream = new SnapshotStream(call, headers, executor, request.getHeartbeats());
         stream.listen();
-        var unused = stream.ended().whenComplete((done, failure) -> {
+        var unused = stream.whenClosed().whenComplete((done, failure) -> {
             permits.release();
             delete(file);
         });

@@ -3,7 +3,6 @@ package dev.store.server.core.tracing;
 import com.linecorp.armeria.server.HttpService;
 import dev.store.raft.WriteTraceListener;
 import dev.store.raft.v1.TraceContext;
-import dev.store.server.core.grpc.CallTracer;
 import dev.store.server.settings.TracingSettings;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -72,7 +71,7 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
     }
 
     @Override
-    public @Nullable Timed begin(MethodDescriptor<?, ?> method, Metadata headers) {
+    public @Nullable ActiveSpan begin(MethodDescriptor<?, ?> method, Metadata headers) {
         Context caller = TraceHeaders.of(headers);
         // Trace a stream only as part of the client's trace. The client decides how long it lasts, so its duration
         // alone means nothing.
@@ -124,7 +123,7 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
 
     private record Part(String name, long from, long to) {}
 
-    private static final class CallSpan implements Timed {
+    private static final class CallSpan implements ActiveSpan {
         private final Span span;
         private final TraceContext context;
 
@@ -139,7 +138,7 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
         }
 
         @Override
-        public void ended(Status.Code code) {
+        public void finish(Status.Code code) {
             span.setAttribute(STATUS, (long) code.value());
             if (code == Status.Code.INTERNAL || code == Status.Code.UNKNOWN || code == Status.Code.UNAVAILABLE) {
                 span.setStatus(StatusCode.ERROR);

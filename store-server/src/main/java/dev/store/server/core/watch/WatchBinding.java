@@ -2,7 +2,7 @@ package dev.store.server.core.watch;
 
 import com.google.protobuf.Message;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -23,7 +23,7 @@ public final class WatchBinding<Q extends Message> {
     private final ServiceDescriptor generated;
     private final MethodDescriptor<Q, ?> watch;
     private final String via;
-    private final Rule<? super Q> rule;
+    private final MethodPermission<? super Q> rule;
     private final Factory<Q> factory;
     private final WriteAhead writeAhead = new WriteAhead();
     private final Set<WatchPump<Q>> streams = ConcurrentHashMap.newKeySet();
@@ -49,7 +49,7 @@ public final class WatchBinding<Q extends Message> {
             ServiceDescriptor generated,
             MethodDescriptor<Q, ?> watch,
             String via,
-            Rule<? super Q> rule,
+            MethodPermission<? super Q> rule,
             Factory<Q> factory) {
         this.generated = generated;
         this.watch = watch;

@@ -2,9 +2,9 @@ package dev.store.server.core.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.store.server.core.auth.EncodedResponse;
 import dev.store.server.core.grpc.EncodedMarshaller;
-import dev.store.server.core.grpc.EncodedResponse;
-import dev.store.server.core.grpc.Uncopied;
+import dev.store.server.core.grpc.ZeroCopy;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +69,6 @@ public final class WatchFrame implements EncodedResponse {
 
     void writeTo(OutputStream out) throws IOException {
         out.write(head);
-        Uncopied.write(lists, out);
+        ZeroCopy.write(lists, out);
     }
 }

@@ -7,7 +7,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.util.function.Function;
 
 /**
@@ -19,10 +19,10 @@ import java.util.function.Function;
  * @param perNamespace charges a watch to a namespace's quota and returns the action that releases it; fails if the
  *     quota is exceeded
  */
-public record WatchLimits(int perStream, int perMember, Gate gate, Function<String, Runnable> perNamespace) {
+public record WatchLimits(int perStream, int perMember, Authorizer gate, Function<String, Runnable> perNamespace) {
     /** Throws unless the caller may read all of these keys in its namespace. */
     public void demand(Caller caller, KeySelector keys) {
-        gate.rights(caller).require(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameRange.of(keys)));
+        gate.permissions(caller).require(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameRange.of(keys)));
     }
 
     /** Throws if one more watch would exceed a limit. */

@@ -1,7 +1,7 @@
 package dev.store.server.core.watch;
 
 import dev.store.raft.watch.WatchOutput;
-import dev.store.server.core.grpc.RequestStream;
+import dev.store.server.core.stream.RequestStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Queue;

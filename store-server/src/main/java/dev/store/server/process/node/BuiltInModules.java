@@ -6,7 +6,7 @@ import dev.store.server.compat.etcd.EtcdModule;
 import dev.store.server.compat.eureka.EurekaModule;
 import dev.store.server.compat.spring.SpringModule;
 import dev.store.server.compat.xds.XdsModule;
-import dev.store.server.core.grpc.NodeThreads;
+import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.traffic.PolicyPublication;
 import dev.store.server.core.traffic.PolicyRule;

@@ -1,10 +1,10 @@
 package dev.store.server.process.node;
 
-import dev.store.server.core.grpc.HandoverPort;
-import dev.store.server.core.grpc.HttpHandover;
 import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.http.HttpServer;
 import dev.store.server.core.tls.NodeTls;
+import dev.store.server.core.transport.HandoverPort;
+import dev.store.server.core.transport.HttpHandover;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.HttpSettings;
 import io.netty.channel.EventLoopGroup;

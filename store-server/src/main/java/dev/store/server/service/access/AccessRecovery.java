@@ -85,7 +85,7 @@ final class AccessRecovery implements Runnable {
                 .addRoles(BuiltInRoles.ADMINISTRATOR)
                 .setTtlMs(RecoveryToken.LIFETIME.toMillis())
                 .build();
-        core.gate().recordAct(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
+        core.gate().recordAdminAction(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
     }
 
     /**

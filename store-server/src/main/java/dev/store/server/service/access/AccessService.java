@@ -47,9 +47,9 @@ import dev.store.server.core.access.RoleDeletion;
 import dev.store.server.core.access.TokenCreation;
 import dev.store.server.core.access.TokenSecrets;
 import dev.store.server.core.access.UserChange;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.Core;
 import io.grpc.BindableService;
@@ -64,8 +64,8 @@ final class AccessService implements BindableService {
     private static final RequiredPermission READ = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
     private final Accounts accounts;
-    private final Gate gate;
-    private final Headers headers;
+    private final Authorizer gate;
+    private final ResponseHeaders headers;
     private final Who who;
     private final Refusals refusals;
     private final String tls;
@@ -82,44 +82,44 @@ final class AccessService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(AccessGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(AccessGrpc.getLoginMethod(), Rule.login(), this::login)
-                .answer(
+                .unary(AccessGrpc.getLoginMethod(), MethodPermission.login(), this::login)
+                .unary(
                         AccessGrpc.getChangePasswordMethod(),
-                        Rule.<ChangePasswordRequest>login().act(),
+                        MethodPermission.<ChangePasswordRequest>login().asAdminAction(),
                         this::changePassword)
-                .answer(AccessGrpc.getLogoutMethod(), Rule.logout(), this::logout)
-                .answer(
+                .unary(AccessGrpc.getLogoutMethod(), MethodPermission.logout(), this::logout)
+                .unary(
                         AccessGrpc.getWhoAmIMethod(),
-                        Rule.open(),
+                        MethodPermission.open(),
                         (caller, request) -> CompletableFuture.completedFuture(who.answer(caller, request)))
-                .answer(
+                .unary(
                         AccessGrpc.getCheckAccessMethod(),
                         aboutOthers(),
                         (caller, request) -> CompletableFuture.completedFuture(who.answer(caller, request)))
-                .answer(AccessGrpc.getAccessStatusMethod(), Rule.known(), this::status)
-                .answer(AccessGrpc.getSetAccessModeMethod(), write(), this::setMode)
-                .answer(AccessGrpc.getListUsersMethod(), read(), this::listUsers)
-                .answer(AccessGrpc.getChangeUserMethod(), write(), this::changeUser)
-                .answer(AccessGrpc.getDeleteUserMethod(), write(), this::deleteUser)
-                .answer(AccessGrpc.getListRolesMethod(), read(), this::listRoles)
-                .answer(AccessGrpc.getChangeRoleMethod(), write(), this::changeRole)
-                .answer(AccessGrpc.getDeleteRoleMethod(), write(), this::deleteRole)
-                .answer(AccessGrpc.getListTokensMethod(), read(), this::listTokens)
-                .answer(AccessGrpc.getCreateTokenMethod(), write(), this::createToken)
-                .answer(AccessGrpc.getRevokeTokenMethod(), write(), this::revokeToken)
+                .unary(AccessGrpc.getAccessStatusMethod(), MethodPermission.anyPermission(), this::status)
+                .unary(AccessGrpc.getSetAccessModeMethod(), write(), this::setMode)
+                .unary(AccessGrpc.getListUsersMethod(), read(), this::listUsers)
+                .unary(AccessGrpc.getChangeUserMethod(), write(), this::changeUser)
+                .unary(AccessGrpc.getDeleteUserMethod(), write(), this::deleteUser)
+                .unary(AccessGrpc.getListRolesMethod(), read(), this::listRoles)
+                .unary(AccessGrpc.getChangeRoleMethod(), write(), this::changeRole)
+                .unary(AccessGrpc.getDeleteRoleMethod(), write(), this::deleteRole)
+                .unary(AccessGrpc.getListTokensMethod(), read(), this::listTokens)
+                .unary(AccessGrpc.getCreateTokenMethod(), write(), this::createToken)
+                .unary(AccessGrpc.getRevokeTokenMethod(), write(), this::revokeToken)
                 .bound();
     }
 
-    private static <Q> Rule<Q> read() {
-        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static <Q> MethodPermission<Q> read() {
+        return MethodPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
     }
 
-    private static <Q> Rule<Q> write() {
-        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+    private static <Q> MethodPermission<Q> write() {
+        return MethodPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
     }
 
-    private static Rule<CheckAccessRequest> aboutOthers() {
-        return Rule.shows((rights, caller, request) -> {
+    private static MethodPermission<CheckAccessRequest> aboutOthers() {
+        return MethodPermission.reads((rights, caller, request) -> {
             if (!Who.isSelf(caller, request.getPrincipal())) {
                 rights.require(READ);
             } else {

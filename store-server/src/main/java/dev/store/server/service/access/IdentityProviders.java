@@ -1,9 +1,9 @@
 package dev.store.server.service.access;
 
 import dev.store.raft.access.AccessTable;
-import dev.store.server.core.grpc.ClientCertificate;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Identity;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ClientCertificate;
+import dev.store.server.core.auth.Identity;
 import dev.store.server.settings.IdentityProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates the JWTs and X.509 SVIDs of all identity providers of a node. */
-final class IdentityProviders implements Gate.Verifier {
+final class IdentityProviders implements Authorizer.Verifier {
     private final List<IdentityProvider> providers;
     private final Supplier<AccessTable> table;
     private final List<Issuer> issuers;

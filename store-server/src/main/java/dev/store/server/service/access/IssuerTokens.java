@@ -13,8 +13,8 @@ import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.api.text.TokenText;
 import dev.store.raft.access.AccessTable;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Identity;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.Identity;
 import java.text.ParseException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates callers by the JWTs of identity providers. A signature check is slow, so the result is cached until the token expires,
  * the provider's keys change, or users or roles change.
  */
-final class IssuerTokens implements Gate.Verifier {
+final class IssuerTokens implements Authorizer.Verifier {
     private static final int CACHED_TOKENS = 10_000;
 
     private final List<Issuer> issuers;
@@ -73,7 +73,7 @@ final class IssuerTokens implements Gate.Verifier {
             current = new Cache(now);
             cache = current;
         }
-        ByteString hash = Gate.hash(token);
+        ByteString hash = Authorizer.hash(token);
         Verified known = current.results.get(hash);
         if (known == null
                 || known.keyChanges != known.keys.changes()

@@ -2,7 +2,7 @@ package dev.store.server.service.access;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Counts the requests that this member denied, or would deny if access control were enforced. The latter are logged
  * once a minute for each caller and method, so that an operator can find missing permissions before enforcing.
  */
-final class Refusals implements Gate.Observer {
+final class Refusals implements Authorizer.DenialListener {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MOST = 1_000;
@@ -40,7 +40,7 @@ final class Refusals implements Gate.Observer {
     }
 
     @Override
-    public void refused(Caller caller, String method, StoreException reason, boolean enforced) {
+    public void denied(Caller caller, String method, StoreException reason, boolean enforced) {
         count.increment();
         if (!enforced && isNews(new Told(Who.name(caller), method))) {
             LOG.warn(

@@ -5,7 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.AuthClaims;
-import dev.store.server.core.grpc.Identity;
+import dev.store.server.core.auth.Identity;
 import dev.store.server.settings.IdentityProvider;
 import dev.store.server.settings.RoleRule;
 import java.util.List;

@@ -17,16 +17,16 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.access.AccountValidation;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.grpc.ResponseHeaders;
 import java.util.List;
 
 /** Serves {@code WhoAmI} and {@code CheckAccess}: the caller's identity, and whether a principal has a permission. */
 final class Who {
-    private final Gate gate;
-    private final Headers headers;
+    private final Authorizer gate;
+    private final ResponseHeaders headers;
 
-    Who(Gate gate, Headers headers) {
+    Who(Authorizer gate, ResponseHeaders headers) {
         this.gate = gate;
         this.headers = headers;
     }

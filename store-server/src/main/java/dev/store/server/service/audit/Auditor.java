@@ -4,12 +4,12 @@ import com.google.protobuf.Message;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
 import java.util.Set;
 
 /** Turns the calls and denials that the authorizer reports into audit lines. Thread-safe, and never blocks on the file. */
-final class Auditor implements Gate.Observer, Gate.Recorder {
+final class Auditor implements Authorizer.DenialListener, Authorizer.AuditRecorder {
     /** The methods that check a password. Their failures are written as failed logins, so they need no second line. */
     private static final Set<String> LOGINS = Set.of(
             AccessGrpc.getLoginMethod().getFullMethodName(),
@@ -28,31 +28,31 @@ final class Auditor implements Gate.Observer, Gate.Recorder {
     }
 
     @Override
-    public void refused(Caller caller, String method, StoreException reason, boolean enforced) {
+    public void denied(Caller caller, String method, StoreException reason, boolean enforced) {
         if (enforced && !LOGINS.contains(method)) {
             addDenial(AuditLine.refused(AuditLine.Event.REFUSED, caller, method, String.valueOf(reason.getMessage())));
         }
     }
 
     @Override
-    public boolean wants(Rule.Noted noted) {
-        return noted != Rule.Noted.NEVER && (changes || noted != Rule.Noted.AS_CHANGE);
+    public boolean wants(MethodPermission.AuditCategory noted) {
+        return noted != MethodPermission.AuditCategory.NEVER && (changes || noted != MethodPermission.AuditCategory.WRITE);
     }
 
     @Override
-    public void done(Caller caller, Rule.Noted noted, String method, Message request, long revision) {
+    public void done(Caller caller, MethodPermission.AuditCategory noted, String method, Message request, long revision) {
         // Anyone may call Logout, and without a credential it does nothing.
-        if (noted != Rule.Noted.AS_LOGOUT || caller.credential() != 0) {
+        if (noted != MethodPermission.AuditCategory.LOGOUT || caller.credential() != 0) {
             log.add(AuditLine.done(event(noted), caller, method, request, revision));
         }
     }
 
     @Override
     public void failed(
-            Caller caller, Rule.Noted noted, String method, Message request, String reason, boolean definite) {
-        if (noted == Rule.Noted.AS_LOGIN) {
+            Caller caller, MethodPermission.AuditCategory noted, String method, Message request, String reason, boolean definite) {
+        if (noted == MethodPermission.AuditCategory.LOGIN) {
             addDenial(AuditLine.refused(AuditLine.Event.LOGIN_FAILED, caller, method, reason));
-        } else if (noted != Rule.Noted.AS_LOGOUT) {
+        } else if (noted != MethodPermission.AuditCategory.LOGOUT) {
             log.add(AuditLine.failed(event(noted), caller, method, request, reason, definite));
         }
     }
@@ -63,12 +63,12 @@ final class Auditor implements Gate.Observer, Gate.Recorder {
         }
     }
 
-    private static AuditLine.Event event(Rule.Noted noted) {
+    private static AuditLine.Event event(MethodPermission.AuditCategory noted) {
         return switch (noted) {
-            case AS_ACT -> AuditLine.Event.ACT;
-            case AS_LOGIN -> AuditLine.Event.LOGIN;
-            case AS_LOGOUT -> AuditLine.Event.LOGOUT;
-            case AS_CHANGE, NEVER -> AuditLine.Event.CHANGE;
+            case ADMIN_ACTION -> AuditLine.Event.ACT;
+            case LOGIN -> AuditLine.Event.LOGIN;
+            case LOGOUT -> AuditLine.Event.LOGOUT;
+            case WRITE, NEVER -> AuditLine.Event.CHANGE;
         };
     }
 }

@@ -4,7 +4,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.read.Reads;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -41,7 +41,7 @@ public final class ConfigModule implements ServerModule {
 
     @Override
     public void open(Core core, Ports ports) {
-        Headers headers = core.headers();
+        ResponseHeaders headers = core.headers();
         Records records = core.records();
         ConfigParts parts = new ConfigParts(
                 view,

@@ -1,8 +1,8 @@
 package dev.store.server.service.configuration;
 
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.ReadPool;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.records.Records;
 
 /**
@@ -13,9 +13,9 @@ import dev.store.server.core.records.Records;
 record ConfigParts(
         ConfigView view,
         Records records,
-        Headers headers,
+        ResponseHeaders headers,
         ReadPool pool,
         Mutations mutations,
         Judge judge,
         Ages ages,
-        Gate gate) {}
+        Authorizer gate) {}

@@ -21,7 +21,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.grpc.BulkReads;
+import dev.store.server.core.read.BulkReads;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -12,7 +12,7 @@ import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ final class ConfigRules {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 
     /** A dry run returns a diff against the current content, so it also requires read permission. */
-    static final Rule<ConfigPublishRequest> PUBLISH = new Rule<>(
+    static final MethodPermission<ConfigPublishRequest> PUBLISH = new MethodPermission<>(
             (rights, caller, request) -> {
                 for (ConfigDraft draft : request.getDraftsList()) {
                     NameRange entry = entry(draft.getKey());
@@ -39,11 +39,11 @@ final class ConfigRules {
             ConfigPublishRequest::getDryRun,
             false);
 
-    static final Rule<ConfigDeleteRequest> DELETE = Rule.writeEach(KIND, request -> request.getDeletionsList().stream()
+    static final MethodPermission<ConfigDeleteRequest> DELETE = MethodPermission.writeEach(KIND, request -> request.getDeletionsList().stream()
             .map(deletion -> entry(deletion.getKey()))
             .toList());
 
-    static final Rule<ConfigSubscribeRequest> SUBSCRIBE = Rule.shows((rights, caller, request) -> {
+    static final MethodPermission<ConfigSubscribeRequest> SUBSCRIBE = MethodPermission.reads((rights, caller, request) -> {
         if (!request.hasStart()) {
             // An acknowledgement is accepted only for an entry that the subscription covers.
             rights.requireAny();
@@ -56,17 +56,17 @@ final class ConfigRules {
         }
     });
 
-    static final Rule<ConfigListRequest> LIST =
-            Rule.read(KIND, request -> group(request.getGroup(), request.getNamePrefix()));
+    static final MethodPermission<ConfigListRequest> LIST =
+            MethodPermission.read(KIND, request -> group(request.getGroup(), request.getNamePrefix()));
 
-    static final Rule<ConfigStartGrayRequest> START_GRAY = Rule.write(
+    static final MethodPermission<ConfigStartGrayRequest> START_GRAY = MethodPermission.write(
             KIND, request -> entry(request.hasDraft() ? request.getDraft().getKey() : request.getKey()));
 
     private ConfigRules() {}
 
     /** Requires read permission on one entry. */
-    static <Q> Rule<Q> read(Function<Q, ConfigKey> key) {
-        return Rule.read(KIND, request -> entry(key.apply(request)));
+    static <Q> MethodPermission<Q> read(Function<Q, ConfigKey> key) {
+        return MethodPermission.read(KIND, request -> entry(key.apply(request)));
     }
 
     /** The read permission for an entry that a request refers to indirectly. */
@@ -75,18 +75,18 @@ final class ConfigRules {
     }
 
     /** Requires read permission on a group, or on all groups if the group is empty. */
-    static <Q> Rule<Q> readGroup(Function<Q, String> group) {
-        return Rule.read(KIND, request -> group(group.apply(request), ""));
+    static <Q> MethodPermission<Q> readGroup(Function<Q, String> group) {
+        return MethodPermission.read(KIND, request -> group(group.apply(request), ""));
     }
 
     /** Requires write permission on one entry. */
-    static <Q> Rule<Q> write(Function<Q, ConfigKey> key) {
-        return Rule.write(KIND, request -> entry(key.apply(request)));
+    static <Q> MethodPermission<Q> write(Function<Q, ConfigKey> key) {
+        return MethodPermission.write(KIND, request -> entry(key.apply(request)));
     }
 
     /** Requires manage permission on an entry or a whole group. */
-    static <Q> Rule<Q> manage(Function<Q, String> group, Function<Q, String> name) {
-        return Rule.manage(KIND, request -> {
+    static <Q> MethodPermission<Q> manage(Function<Q, String> group, Function<Q, String> name) {
+        return MethodPermission.manage(KIND, request -> {
             String named = name.apply(request);
             return named.isEmpty() ? group(group.apply(request), "") : NameRange.of(group.apply(request) + "/" + named);
         });

@@ -57,47 +57,47 @@ final class ConfigService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(ConfigGrpc.getPublishMethod(), ConfigRules.PUBLISH, this::publish)
-                .answer(ConfigGrpc.getRollbackMethod(), ConfigRules.write(request -> request.getKey()), this::rollback)
-                .answer(ConfigGrpc.getDeleteMethod(), ConfigRules.DELETE, this::delete)
-                .answer(ConfigGrpc.getGetMethod(), ConfigRules.read(request -> request.getKey()), reads::get)
-                .answer(ConfigGrpc.getListMethod(), ConfigRules.LIST, reads::list)
-                .answer(
+                .unary(ConfigGrpc.getPublishMethod(), ConfigRules.PUBLISH, this::publish)
+                .unary(ConfigGrpc.getRollbackMethod(), ConfigRules.write(request -> request.getKey()), this::rollback)
+                .unary(ConfigGrpc.getDeleteMethod(), ConfigRules.DELETE, this::delete)
+                .unary(ConfigGrpc.getGetMethod(), ConfigRules.read(request -> request.getKey()), reads::get)
+                .unary(ConfigGrpc.getListMethod(), ConfigRules.LIST, reads::list)
+                .unary(
                         ConfigGrpc.getSearchMethod(),
                         ConfigRules.readGroup(request -> request.getGroup()),
                         reads::search)
-                .answer(ConfigGrpc.getHistoryMethod(), ConfigRules.read(request -> request.getKey()), reads::history)
-                .answer(ConfigGrpc.getDiffMethod(), ConfigRules.read(request -> request.getKey()), reads::diff)
-                .answer(
+                .unary(ConfigGrpc.getHistoryMethod(), ConfigRules.read(request -> request.getKey()), reads::history)
+                .unary(ConfigGrpc.getDiffMethod(), ConfigRules.read(request -> request.getKey()), reads::diff)
+                .unary(
                         ConfigGrpc.getSetRetentionMethod(),
                         ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
                         retentions::set)
-                .answer(
+                .unary(
                         ConfigGrpc.getSetSchemaMethod(),
                         ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
                         schemas::set)
-                .answer(
+                .unary(
                         ConfigGrpc.getDeleteSchemaMethod(),
                         ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
                         schemas::delete)
-                .answer(
+                .unary(
                         ConfigGrpc.getListSchemasMethod(),
                         ConfigRules.readGroup(request -> request.getGroup()),
                         schemas::list)
-                .answer(ConfigGrpc.getStartGrayMethod(), ConfigRules.START_GRAY, this::startGray)
-                .answer(
+                .unary(ConfigGrpc.getStartGrayMethod(), ConfigRules.START_GRAY, this::startGray)
+                .unary(
                         ConfigGrpc.getPromoteGrayMethod(),
                         ConfigRules.write(request -> request.getKey()),
                         this::promoteGray)
-                .answer(
+                .unary(
                         ConfigGrpc.getAbortGrayMethod(),
                         ConfigRules.write(request -> request.getKey()),
                         this::abortGray)
-                .answer(
+                .unary(
                         ConfigGrpc.getListGraysMethod(),
                         ConfigRules.readGroup(request -> request.getGroup()),
                         this::listGrays)
-                .answer(
+                .unary(
                         ConfigGrpc.getReceiptsMethod(),
                         ConfigRules.read(request -> request.getKey()),
                         (caller, request) -> receipts.all(caller, request, parts.headers()))

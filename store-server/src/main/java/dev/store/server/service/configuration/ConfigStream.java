@@ -9,7 +9,7 @@ import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.RequestStream;
+import dev.store.server.core.stream.RequestStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Iterator;

@@ -14,7 +14,7 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigPolicyRecord;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.RecordCommand;
 import java.util.ArrayList;
@@ -33,13 +33,13 @@ final class Judge {
     private static final int MAX_FORGOTTEN = 100;
 
     private final ConfigView view;
-    private final Gate gate;
+    private final Authorizer gate;
     private final Map<String, ContentRule> rules;
 
     /**
      * @param rules extra validation for groups whose content the server interprets
      */
-    Judge(ConfigView view, List<ContentRule> rules, Gate gate) {
+    Judge(ConfigView view, List<ContentRule> rules, Authorizer gate) {
         this.gate = gate;
         this.view = view;
         this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));

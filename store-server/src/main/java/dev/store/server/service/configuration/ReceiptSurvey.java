@@ -7,8 +7,8 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.ConfigPeerGrpc;
 import dev.store.server.core.peer.v1.LocalReceiptsRequest;
@@ -56,7 +56,7 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
 
     @Override
     public void localReceipts(LocalReceiptsRequest request, StreamObserver<LocalReceiptsResponse> call) {
-        Replies.answer(call, () -> {
+        UnaryResponses.respond(call, () -> {
             EntryName name = ConfigRequests.entry(
                     request.getEntry().getNamespace(), request.getEntry().getKey());
             ReadOptions caughtUp = ReadOptions.newBuilder()
@@ -75,7 +75,7 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
     }
 
     /** The rollout status from all members that respond, and the names of those that do not. */
-    CompletableFuture<ConfigReceiptsResponse> all(Caller caller, ConfigReceiptsRequest request, Headers headers) {
+    CompletableFuture<ConfigReceiptsResponse> all(Caller caller, ConfigReceiptsRequest request, ResponseHeaders headers) {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
         // Every member waits for this revision, so its status reflects all publications before this call.
         return records.fresh(ReadOptions.getDefaultInstance())
@@ -83,7 +83,7 @@ final class ReceiptSurvey extends ConfigPeerGrpc.ConfigPeerImplBase {
     }
 
     private CompletableFuture<ConfigReceiptsResponse> all(
-            EntryName name, ConfigReceiptsRequest request, long revision, Headers headers) {
+            EntryName name, ConfigReceiptsRequest request, long revision, ResponseHeaders headers) {
         LocalReceiptsRequest forwarded = LocalReceiptsRequest.newBuilder()
                 .setEntry(request)
                 .setAtLeastRevision(revision)

@@ -3,7 +3,7 @@ package dev.store.server.service.configuration;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.Records;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ record SubscriberParts(
         ConfigView view,
         Subscriptions subscriptions,
         Records records,
-        Headers headers,
+        ResponseHeaders headers,
         JsonForms json,
         LongSupplier clock,
         Quotas quotas) {

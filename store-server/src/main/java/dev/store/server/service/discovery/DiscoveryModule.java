@@ -2,8 +2,8 @@ package dev.store.server.service.discovery;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.FeatureLevel;
-import dev.store.server.core.grpc.NameLookups;
-import dev.store.server.core.grpc.NodeThreads;
+import dev.store.server.core.concurrent.HostResolver;
+import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 public final class DiscoveryModule implements ServerModule {
     private final ServiceWatches watches;
     private final ServiceView view;
-    private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
+    private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
 
     /**
      * @param executor runs the tasks of watches

@@ -36,10 +36,10 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.ReadFilter;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.auth.ReadFilter;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.HostAddress;
@@ -60,19 +60,19 @@ final class DiscoveryService {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
-    private static final Rule<HeartbeatRequest> BEATS =
-            Rule.writeEach(AccessKind.ACCESS_KIND_SERVICES, request -> request.getRefsList().stream()
+    private static final MethodPermission<HeartbeatRequest> BEATS =
+            MethodPermission.writeEach(AccessKind.ACCESS_KIND_SERVICES, request -> request.getRefsList().stream()
                     .map(ref -> NameRange.of(ref.getService()))
                     .distinct()
                     .toList());
 
     private final Registry registry;
     private final Heartbeats heartbeats;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final RegistrationRules rules;
-    private final Gate gate;
+    private final Authorizer gate;
 
-    DiscoveryService(Registry registry, Heartbeats heartbeats, Headers headers, RegistrationRules rules, Gate gate) {
+    DiscoveryService(Registry registry, Heartbeats heartbeats, ResponseHeaders headers, RegistrationRules rules, Authorizer gate) {
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
@@ -83,50 +83,50 @@ final class DiscoveryService {
     /** Binds the service. Some methods send responses that are already encoded. */
     ServerServiceDefinition bound(ServiceWatches watches, ServiceWatches.Sources sources, Quotas quotas) {
         return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(
+                .unary(
                         DiscoveryGrpc.getRegisterMethod(),
-                        Rule.changes(DiscoveryService::demandRegistration),
+                        MethodPermission.writes(DiscoveryService::demandRegistration),
                         this::register)
-                .answer(
+                .unary(
                         DiscoveryGrpc.getDeregisterMethod(),
-                        Rule.write(
+                        MethodPermission.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> NameRange.of(request.getRef().getService())),
                         this::deregister)
-                .answer(
+                .unary(
                         DiscoveryGrpc.getUpdateInstanceMethod(),
-                        Rule.write(
+                        MethodPermission.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> NameRange.of(request.getRef().getService())),
                         this::updateInstance)
-                .answer(DiscoveryGrpc.getHeartbeatMethod(), BEATS, this::beat)
-                .answerInOrder(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, HEARTBEATS_AT_ONCE, this::beat)
-                .answer(
+                .unary(DiscoveryGrpc.getHeartbeatMethod(), BEATS, this::beat)
+                .pipelined(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, HEARTBEATS_AT_ONCE, this::beat)
+                .unary(
                         DiscoveryGrpc.getUpdateCheckMethod(),
-                        Rule.write(
+                        MethodPermission.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> NameRange.of(request.getRef().getService())),
                         this::updateCheck)
-                .answer(
+                .unary(
                         DiscoveryGrpc.getSetPolicyMethod(),
-                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
+                        MethodPermission.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::setPolicy)
-                .answer(
+                .unary(
                         DiscoveryGrpc.getForgetServiceMethod(),
-                        Rule.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
+                        MethodPermission.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::forgetService)
-                .answer(
+                .unary(
                         DiscoveryGrpc.getListServicesMethod(),
-                        Rule.read(
+                        MethodPermission.read(
                                 AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.prefix(request.getPrefixBytes())),
                         this::listServices)
-                .answerEncoded(
+                .unaryEncoded(
                         DiscoveryGrpc.getResolveMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::resolve)
                 .serveEncoded(
                         DiscoveryGrpc.getWatchServicesMethod(),
-                        Rule.read(
+                        MethodPermission.read(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> request.hasService() ? NameRange.of(request.getService()) : NameRange.ALL),
                         (caller, request, call) -> {

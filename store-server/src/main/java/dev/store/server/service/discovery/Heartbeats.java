@@ -9,7 +9,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.v1.HeartbeatRecord;
 import dev.store.raft.v1.RenewedLease;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import java.util.ArrayList;
@@ -29,9 +29,9 @@ final class Heartbeats {
     private final Replica replica;
     private final Records records;
     private final ServiceView view;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    Heartbeats(Replica replica, Registry registry, Headers headers) {
+    Heartbeats(Replica replica, Registry registry, ResponseHeaders headers) {
         this.replica = replica;
         this.records = registry.records();
         this.view = registry.view();

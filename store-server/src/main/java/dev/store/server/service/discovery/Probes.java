@@ -3,7 +3,7 @@ package dev.store.server.service.discovery;
 import com.google.common.net.HostAndPort;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.HealthStatus;
-import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.settings.AddressRange;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -55,9 +55,9 @@ final class Probes {
     private final ProbeTls tls = new ProbeTls();
     private final List<AddressRange> allowed;
     private final EventLoopGroup eventLoops;
-    private final NameLookups names;
+    private final HostResolver names;
 
-    Probes(List<AddressRange> allowed, EventLoopGroup eventLoops, NameLookups names) {
+    Probes(List<AddressRange> allowed, EventLoopGroup eventLoops, HostResolver names) {
         this.allowed = allowed;
         this.eventLoops = eventLoops;
         this.names = names;

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.WatchServicesResponse;
-import dev.store.server.core.grpc.AnswerStream;
-import dev.store.server.core.grpc.Unread;
 import dev.store.server.core.records.Instances;
+import dev.store.server.core.stream.ResponseStream;
+import dev.store.server.core.stream.SlowConsumerDetector;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * One watch of services. It remembers the last snapshot that it sent of each service, and sends the difference to the
  * current one when the connection is writable. A slow watcher therefore holds old snapshots, but no growing queue.
  */
-final class ServiceWatch extends AnswerStream<ByteString> {
+final class ServiceWatch extends ResponseStream<ByteString> {
     /** After this many messages, the watch yields the thread to other streams. */
     private static final int MESSAGES_PER_TURN = 64;
 
@@ -56,7 +56,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
     private Iterator<String> listed = Collections.emptyIterator();
 
     private boolean completed;
-    private final Unread unread;
+    private final SlowConsumerDetector unread;
 
     ServiceWatch(
             ServerCallStreamObserver<ByteString> call,
@@ -66,7 +66,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
         super(call, executor);
         this.wanted = wanted;
         this.sources = sources;
-        this.unread = new Unread(sources.nanoClock());
+        this.unread = new SlowConsumerDetector(sources.nanoClock());
     }
 
     void start() {
@@ -79,8 +79,8 @@ final class ServiceWatch extends AnswerStream<ByteString> {
             return;
         }
         changed.add(service);
-        if (unread.isTooLong()) {
-            fail(Unread.refusal("service watch", "watch again from the last revision"));
+        if (unread.hasTimedOut()) {
+            fail(SlowConsumerDetector.error("service watch", "watch again from the last revision"));
             return;
         }
         wake();
@@ -110,7 +110,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
             return;
         }
         int written = 0;
-        unread.look(call().isReady());
+        unread.update(call().isReady());
         while (isWritable()) {
             if (written++ == MESSAGES_PER_TURN) {
                 wake();
@@ -122,7 +122,7 @@ final class ServiceWatch extends AnswerStream<ByteString> {
             }
             call().onNext(message);
         }
-        unread.look(false);
+        unread.update(false);
     }
 
     private @Nullable ByteString next() {

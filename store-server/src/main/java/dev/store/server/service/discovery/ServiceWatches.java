@@ -85,7 +85,7 @@ final class ServiceWatches implements KnownServices.Changes {
                 sources,
                 executor);
         watch.listen();
-        var unusedToo = watch.ended().thenRun(() -> {
+        var unusedToo = watch.whenClosed().thenRun(() -> {
             count.decrementAndGet();
             watches.unsubscribe(place, watch);
         });
@@ -99,7 +99,7 @@ final class ServiceWatches implements KnownServices.Changes {
                 return;
             }
             watches.subscribe(place, watch);
-            if (watch.ended().isDone()) {
+            if (watch.whenClosed().isDone()) {
                 watches.unsubscribe(place, watch);
                 return;
             }

@@ -3,8 +3,8 @@ package dev.store.server.service.kv;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.LeaseGuard;
-import dev.store.server.core.grpc.MemoryUse;
+import dev.store.server.core.auth.LeaseAuthorizer;
+import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -41,7 +41,7 @@ public final class KvModule implements ServerModule {
                         core.replica(),
                         core.reads(),
                         core.headers(),
-                        new LeaseGuard(core.replica(), core.reads(), core.gate())));
+                        new LeaseAuthorizer(core.replica(), core.reads(), core.gate())));
     }
 
     @Override

@@ -30,12 +30,12 @@ import dev.store.raft.keyspace.request.TxnRequests;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Compact;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Replies;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.CallDeadline;
+import dev.store.server.core.read.Reads;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code store.v1.KV} service. It validates each request, then proposes a write or reads the keyspace. */
 public final class KvService implements BindableService {
-    private static final Rule<RangeRequest> RANGE = Rule.read(
+    private static final MethodPermission<RangeRequest> RANGE = MethodPermission.read(
             AccessKind.ACCESS_KIND_KEYS,
             request -> NameRange.of(request.getRange().getKeys()));
 
-    private static final Rule<TxnRequest> TXN = new Rule<>(
+    private static final MethodPermission<TxnRequest> TXN = new MethodPermission<>(
             (rights, caller, request) -> {
                 RequestAuthorizer.require(rights, caller.namespace(), request.getTxn());
                 // An empty transaction names no key, but returns the revision.
@@ -58,10 +58,10 @@ public final class KvService implements BindableService {
 
     private final Replica replica;
     private final Reads reads;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final RangeStreams streams;
 
-    public KvService(Replica replica, Reads reads, Headers headers, RangeStreams streams) {
+    public KvService(Replica replica, Reads reads, ResponseHeaders headers, RangeStreams streams) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
@@ -71,26 +71,26 @@ public final class KvService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(KVGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(
+                .unary(
                         KVGrpc.getGetMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_KEYS, request -> NameRange.of(request.getKey())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_KEYS, request -> NameRange.of(request.getKey())),
                         this::get)
-                .answer(KVGrpc.getRangeMethod(), RANGE, this::range)
+                .unary(KVGrpc.getRangeMethod(), RANGE, this::range)
                 .serve(KVGrpc.getStreamRangeMethod(), RANGE, streams::start)
-                .answer(
+                .unary(
                         KVGrpc.getPutMethod(),
-                        Rule.changes((rights, caller, request) ->
+                        MethodPermission.writes((rights, caller, request) ->
                                 RequestAuthorizer.require(rights, caller.namespace(), request.getPut())),
                         this::put)
-                .answer(
+                .unary(
                         KVGrpc.getDeleteMethod(),
-                        Rule.changes((rights, caller, request) ->
+                        MethodPermission.writes((rights, caller, request) ->
                                 RequestAuthorizer.require(rights, caller.namespace(), request.getDelete())),
                         this::delete)
-                .answer(KVGrpc.getTxnMethod(), TXN, this::txn)
-                .answer(
+                .unary(KVGrpc.getTxnMethod(), TXN, this::txn)
+                .unary(
                         KVGrpc.getCompactMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
                         this::compact)
                 .bound();
     }
@@ -165,7 +165,7 @@ public final class KvService implements BindableService {
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
-        return replica.propose(command.build(), CallTime.left()).thenApply(Replies::successful);
+        return replica.propose(command.build(), CallDeadline.remaining()).thenApply(UnaryResponses::successful);
     }
 
     private GetResponse got(long revision, @Nullable KeyRecord found, GetRequest request) {

@@ -28,14 +28,14 @@ import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.RevokeLease;
 import dev.store.raft.v1.TimeToLiveReply;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.LeaseGuard;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Replies;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.LeaseAuthorizer;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.auth.VisibleLeases;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.grpc.ShownLeases;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.CallDeadline;
+import dev.store.server.core.read.Reads;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.security.SecureRandom;
@@ -52,10 +52,10 @@ public final class LeaseService implements BindableService {
 
     private final Replica replica;
     private final Reads reads;
-    private final Headers headers;
-    private final LeaseGuard guard;
+    private final ResponseHeaders headers;
+    private final LeaseAuthorizer guard;
 
-    public LeaseService(Replica replica, Reads reads, Headers headers, LeaseGuard guard) {
+    public LeaseService(Replica replica, Reads reads, ResponseHeaders headers, LeaseAuthorizer guard) {
         this.guard = guard;
         this.replica = replica;
         this.reads = reads;
@@ -65,11 +65,11 @@ public final class LeaseService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(LeaseGrpc.getGrantMethod(), Rule.leases(), this::grant)
-                .answer(LeaseGrpc.getRevokeMethod(), Rule.leases(), this::revoke)
-                .answerInOrder(LeaseGrpc.getKeepAliveMethod(), Rule.leases(), KEEP_ALIVES_AT_ONCE, this::keepAlive)
-                .answer(LeaseGrpc.getTimeToLiveMethod(), Rule.leasesShown(), this::timeToLive)
-                .answer(LeaseGrpc.getListMethod(), Rule.leasesShown(), this::list)
+                .unary(LeaseGrpc.getGrantMethod(), MethodPermission.writeLeases(), this::grant)
+                .unary(LeaseGrpc.getRevokeMethod(), MethodPermission.writeLeases(), this::revoke)
+                .pipelined(LeaseGrpc.getKeepAliveMethod(), MethodPermission.writeLeases(), KEEP_ALIVES_AT_ONCE, this::keepAlive)
+                .unary(LeaseGrpc.getTimeToLiveMethod(), MethodPermission.readLeases(), this::timeToLive)
+                .unary(LeaseGrpc.getListMethod(), MethodPermission.readLeases(), this::list)
                 .bound();
     }
 
@@ -103,7 +103,7 @@ public final class LeaseService implements BindableService {
                 .thenApply(renewals -> renewed(request, renewals));
     }
 
-    private LeaseKeepAliveResponse renewed(LeaseKeepAliveRequest request, LeaseGuard.Renewals renewals) {
+    private LeaseKeepAliveResponse renewed(LeaseKeepAliveRequest request, LeaseAuthorizer.Renewals renewals) {
         LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
                 .setHeader(headers.at(renewals.reply().getRevision()));
         Iterator<RenewedLease> renewed = renewals.reply().getLeasesList().iterator();
@@ -121,7 +121,7 @@ public final class LeaseService implements BindableService {
         Requests.leaseList(request.getAfterLeaseId(), request.getLimit());
         int limit = request.getLimit() == 0 ? Limits.PAGE_ENTRIES : request.getLimit();
         return reads.large(request.getRead(), view -> {
-            List<ShownLeases.Shown> found = ShownLeases.to(caller, replica)
+            List<VisibleLeases.VisibleLease> found = VisibleLeases.to(caller, replica)
                     .leases(request.getAfterLeaseId())
                     .limit(limit + 1L)
                     .toList();
@@ -167,7 +167,7 @@ public final class LeaseService implements BindableService {
     }
 
     private List<ByteString> keys(Caller caller, long leaseId) {
-        List<ByteString> keys = ShownLeases.to(caller, replica).keys(leaseId);
+        List<ByteString> keys = VisibleLeases.to(caller, replica).keys(leaseId);
         long bytes = keys.stream().mapToLong(ByteString::size).sum();
         if (bytes > Limits.RESULT_BYTES) {
             throw new StoreException(
@@ -178,10 +178,10 @@ public final class LeaseService implements BindableService {
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
-        return replica.propose(command.build(), CallTime.left()).thenApply(Replies::successful);
+        return replica.propose(command.build(), CallDeadline.remaining()).thenApply(UnaryResponses::successful);
     }
 
-    private static LeaseInfo info(ShownLeases.Shown shown) {
+    private static LeaseInfo info(VisibleLeases.VisibleLease shown) {
         return LeaseInfo.newBuilder()
                 .setLeaseId(shown.lease().id())
                 .setGrantedTtlMs(shown.lease().ttlMs())

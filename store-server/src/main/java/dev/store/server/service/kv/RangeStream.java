@@ -11,8 +11,8 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.KeyspaceView.KeyCursor;
 import dev.store.raft.keyspace.ScopedKey;
-import dev.store.server.core.grpc.AnswerStream;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.stream.ResponseStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * One streamed range read. It sends chunks while the call is writable, from a keyspace view that stays open until the
  * stream closes.
  */
-final class RangeStream extends AnswerStream<RangeChunk> {
+final class RangeStream extends ResponseStream<RangeChunk> {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int CHUNK_ENTRIES = 2_000;
 
     private final Range wanted;
     private final KeyRange range;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
     private volatile @Nullable KeyspaceView view;
     private volatile boolean expired;
@@ -46,7 +46,7 @@ final class RangeStream extends AnswerStream<RangeChunk> {
             ServerCallStreamObserver<RangeChunk> call,
             Range wanted,
             KeyRange range,
-            Headers headers,
+            ResponseHeaders headers,
             Executor executor) {
         super(call, executor);
         this.wanted = wanted;
@@ -70,7 +70,7 @@ final class RangeStream extends AnswerStream<RangeChunk> {
      * A view that is being opened still arrives after the caller has left, so the stream must wait for it and close it.
      */
     @Override
-    protected boolean mayBeLeft() {
+    protected boolean canCloseOnCancel() {
         return view != null;
     }
 
@@ -83,7 +83,7 @@ final class RangeStream extends AnswerStream<RangeChunk> {
         while (!expired && isWritable()) {
             writeChunk(opened);
         }
-        if (expired && !ended().isDone()) {
+        if (expired && !whenClosed().isDone()) {
             throw new StoreException(
                     ErrorCode.STREAM_EXPIRED,
                     "streamed range: the client did not read it in time (expected: resume after the last"

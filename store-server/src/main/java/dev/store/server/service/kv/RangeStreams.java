@@ -11,8 +11,8 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.request.Requests;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.read.Reads;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ public final class RangeStreams {
     static final int MAX_STREAMS = 256;
 
     private final Reads reads;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final ScheduledExecutorService timer;
     private final Duration life;
     private final Semaphore permits = new Semaphore(MAX_STREAMS);
@@ -36,7 +36,7 @@ public final class RangeStreams {
      * @param timer closes streams that exceed their lifetime
      * @param life the maximum lifetime of a stream
      */
-    public RangeStreams(Reads reads, Headers headers, ScheduledExecutorService timer, Duration life) {
+    public RangeStreams(Reads reads, ResponseHeaders headers, ScheduledExecutorService timer, Duration life) {
         this.reads = reads;
         this.headers = headers;
         this.timer = timer;
@@ -55,7 +55,7 @@ public final class RangeStreams {
                     ErrorCode.OVERLOADED,
                     "open streamed ranges: " + MAX_STREAMS + " (expected: fewer; try again later)");
         }
-        var unused = stream.ended().whenComplete((done, failure) -> permits.release());
+        var unused = stream.whenClosed().whenComplete((done, failure) -> permits.release());
         var unusedToo = opened(request).whenComplete((view, failure) -> {
             if (failure == null) {
                 stream.begin(view, timer, life);

@@ -8,7 +8,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.watch.WatchHub;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.watch.WatchBinding;
 import dev.store.server.core.watch.WatchLimits;
 import io.grpc.BindableService;
@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 /** The {@code store.v1.Watch} service: streams of changes to keys. */
 public final class WatchService implements BindableService {
     /** Checked for each request. A denial cancels only that watch, because other watches share the stream. */
-    private static final Rule<WatchRequest> SEEN = Rule.<WatchRequest>shows((rights, caller, request) -> {
+    private static final MethodPermission<WatchRequest> SEEN = MethodPermission.<WatchRequest>reads((rights, caller, request) -> {
                 if (request.hasCreate()) {
                     WatchCreate create = request.getCreate();
                     rights.require(RequiredPermission.read(
@@ -29,7 +29,7 @@ public final class WatchService implements BindableService {
                     rights.requireAny();
                 }
             })
-            .each();
+            .perRequest();
 
     private final WatchBinding<WatchRequest> binding;
 

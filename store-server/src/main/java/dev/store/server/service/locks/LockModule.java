@@ -1,7 +1,7 @@
 package dev.store.server.service.locks;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.metrics.Figures;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -30,7 +30,7 @@ public final class LockModule implements ServerModule {
         LockParts parts = new LockParts(
                 core.records(),
                 core.replica(),
-                new LeaseGuard(core.replica(), core.reads(), core.gate()),
+                new LeaseAuthorizer(core.replica(), core.reads(), core.gate()),
                 core.headers(),
                 queues,
                 gatherings,

@@ -1,8 +1,8 @@
 package dev.store.server.service.locks;
 
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.LeaseGuard;
+import dev.store.server.core.auth.LeaseAuthorizer;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.records.Records;
 
 /**
@@ -19,8 +19,8 @@ import dev.store.server.core.records.Records;
 record LockParts(
         Records records,
         Replica replica,
-        LeaseGuard leases,
-        Headers headers,
+        LeaseAuthorizer leases,
+        ResponseHeaders headers,
         QueueView queues,
         GatherView gatherings,
         Waits waits) {}

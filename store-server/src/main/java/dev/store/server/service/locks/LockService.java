@@ -16,7 +16,7 @@ import dev.store.api.v1.ObserveLockResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.request.Requests;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
 import io.grpc.BindableService;
@@ -46,59 +46,59 @@ final class LockService implements BindableService {
         return new ServiceMethods(LocksGrpc.getServiceDescriptor(), Caller.STORE)
                 .serve(
                         LocksGrpc.getLockMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::lock)
-                .answer(
+                .unary(
                         LocksGrpc.getUnlockMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         holds::unlock)
-                .answer(
+                .unary(
                         LocksGrpc.getVerifyMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         reads::verify)
-                .answer(
+                .unary(
                         LocksGrpc.getRenewLockMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         holds::renew)
-                .answer(
+                .unary(
                         LocksGrpc.getProclaimMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         holds::proclaim)
                 .serve(
                         LocksGrpc.getObserveLockMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::observe)
-                .answer(
+                .unary(
                         LocksGrpc.getDescribeLockMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         reads::describe)
-                .answer(
+                .unary(
                         LocksGrpc.getListLocksMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
                         reads::list)
                 .serve(
                         LocksGrpc.getEnterBarrierMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::enterBarrier)
                 .serve(
                         LocksGrpc.getLeaveBarrierMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::leaveBarrier)
-                .answer(
+                .unary(
                         LocksGrpc.getCreateLatchMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         latches::create)
-                .answer(
+                .unary(
                         LocksGrpc.getCountDownMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         latches::countDown)
                 .serve(
                         LocksGrpc.getAwaitLatchMethod(),
-                        Rule.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         this::awaitLatch)
-                .answer(
+                .unary(
                         LocksGrpc.getDeleteLatchMethod(),
-                        Rule.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
+                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
                         latches::delete)
                 .bound();
     }

@@ -1,7 +1,7 @@
 package dev.store.server.service.locks;
 
 import dev.store.api.v1.ObserveLockResponse;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import io.grpc.stub.ServerCallStreamObserver;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * writable, so a slow client costs one message of memory and delays no other.
  */
 final class ObserveStream implements QueueView.Observer {
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final ServerCallStreamObserver<ObserveLockResponse> call;
     private @Nullable State untold;
     private boolean sending;
@@ -18,7 +18,7 @@ final class ObserveStream implements QueueView.Observer {
 
     private record State(long revision, @Nullable Entry holder) {}
 
-    ObserveStream(Headers headers, ServerCallStreamObserver<ObserveLockResponse> call) {
+    ObserveStream(ResponseHeaders headers, ServerCallStreamObserver<ObserveLockResponse> call) {
         this.headers = headers;
         this.call = call;
     }

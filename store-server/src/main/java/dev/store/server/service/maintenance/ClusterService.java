@@ -18,10 +18,10 @@ import dev.store.raft.Replica;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.read.CallDeadline;
 import dev.store.server.settings.Endpoint;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -31,9 +31,9 @@ import java.util.concurrent.CompletableFuture;
 public final class ClusterService implements BindableService {
     private final Replica replica;
     private final MemberSurvey survey;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    public ClusterService(Replica replica, MemberSurvey survey, Headers headers) {
+    public ClusterService(Replica replica, MemberSurvey survey, ResponseHeaders headers) {
         this.replica = replica;
         this.survey = survey;
         this.headers = headers;
@@ -42,22 +42,22 @@ public final class ClusterService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(ClusterGrpc.getMembersMethod(), Rule.known(), this::members)
-                .answer(
+                .unary(ClusterGrpc.getMembersMethod(), MethodPermission.anyPermission(), this::members)
+                .unary(
                         ClusterGrpc.getAddLearnerMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
                         this::addLearner)
-                .answer(
+                .unary(
                         ClusterGrpc.getPromoteMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
                         this::promote)
-                .answer(
+                .unary(
                         ClusterGrpc.getRemoveMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
                         this::remove)
-                .answer(
+                .unary(
                         ClusterGrpc.getTransferLeadershipMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
                         this::transferLeadership)
                 .bound();
     }
@@ -97,7 +97,7 @@ public final class ClusterService implements BindableService {
         if (!request.getName().isEmpty()) {
             Requests.name("name", request.getName());
         }
-        return replica.transferLeadership(caller.asker(), request.getName(), CallTime.left())
+        return replica.transferLeadership(caller.asker(), request.getName(), CallDeadline.remaining())
                 .thenApply(leader -> TransferLeadershipResponse.newBuilder()
                         .setHeader(headers.now())
                         .setLeader(leader)
@@ -105,7 +105,7 @@ public final class ClusterService implements BindableService {
     }
 
     private CompletableFuture<MemberChangeResponse> change(Caller caller, MembershipChange.Builder change) {
-        return replica.changeMembership(change.setAsker(caller.asker()).build(), CallTime.left())
+        return replica.changeMembership(change.setAsker(caller.asker()).build(), CallDeadline.remaining())
                 .thenCompose(done -> survey.members())
                 .thenApply(members -> MemberChangeResponse.newBuilder()
                         .setHeader(headers.now())

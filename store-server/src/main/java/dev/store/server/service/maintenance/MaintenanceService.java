@@ -15,11 +15,11 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.KeyspaceView.ContentHash;
 import dev.store.raft.keyspace.request.Requests;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.NodeFigures;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.NodeStatusReporter;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -34,12 +34,12 @@ public final class MaintenanceService implements BindableService {
 
     private final Replica replica;
     private final Reads reads;
-    private final Headers headers;
-    private final NodeFigures figures;
+    private final ResponseHeaders headers;
+    private final NodeStatusReporter figures;
     private final SnapshotStreams snapshots;
 
     public MaintenanceService(
-            Replica replica, Reads reads, Headers headers, NodeFigures figures, SnapshotStreams snapshots) {
+            Replica replica, Reads reads, ResponseHeaders headers, NodeStatusReporter figures, SnapshotStreams snapshots) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
@@ -50,15 +50,15 @@ public final class MaintenanceService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(MaintenanceGrpc.getStatusMethod(), Rule.known(), this::status)
-                .answer(
+                .unary(MaintenanceGrpc.getStatusMethod(), MethodPermission.anyPermission(), this::status)
+                .unary(
                         MaintenanceGrpc.getHashMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
                         this::hash)
                 .serve(
                         MaintenanceGrpc.getSnapshotMethod(),
-                        Rule.<SnapshotRequest>of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE)
-                                .shown(),
+                        MethodPermission.<SnapshotRequest>of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE)
+                                .returningData(),
                         this::snapshot)
                 .bound();
     }

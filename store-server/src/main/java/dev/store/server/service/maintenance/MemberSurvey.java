@@ -8,7 +8,7 @@ import dev.store.raft.MemberClients;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
-import dev.store.server.core.grpc.NodeFigures;
+import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.peer.ClusterSurvey;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 public final class MemberSurvey {
     private final Replica replica;
     private final MemberClients others;
-    private final NodeFigures figures;
+    private final NodeStatusReporter figures;
 
-    public MemberSurvey(Replica replica, MemberClients others, NodeFigures figures) {
+    public MemberSurvey(Replica replica, MemberClients others, NodeStatusReporter figures) {
         this.replica = replica;
         this.others = others;
         this.figures = figures;

@@ -19,13 +19,13 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.QuotaRecord;
-import dev.store.server.core.grpc.BulkReads;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.quota.Uses;
+import dev.store.server.core.read.BulkReads;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import io.grpc.BindableService;
@@ -48,10 +48,10 @@ final class QuotaService implements BindableService {
     private static final List<AccessAction> ACTIONS = List.of(
             AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_MANAGE);
 
-    private final Gate gate;
+    private final Authorizer gate;
     private final Records records;
     private final BulkReads reads;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final Uses uses;
 
     QuotaService(Core core) {
@@ -65,11 +65,11 @@ final class QuotaService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(QuotasGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(
+                .unary(
                         QuotasGrpc.getSetQuotaMethod(),
-                        Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE),
                         this::set)
-                .answer(QuotasGrpc.getListQuotasMethod(), Rule.shows(QuotaService::check), this::list)
+                .unary(QuotasGrpc.getListQuotasMethod(), MethodPermission.reads(QuotaService::check), this::list)
                 .bound();
     }
 
@@ -117,7 +117,7 @@ final class QuotaService implements BindableService {
     private CompletableFuture<ListQuotasResponse> list(Caller caller, ListQuotasRequest request) {
         Predicate<String> wanted =
                 namespace -> (request.getNamespace().isEmpty() || namespace.equals(request.getNamespace()))
-                        && maySee(gate.rights(caller), namespace);
+                        && maySee(gate.permissions(caller), namespace);
         return reads.read(ReadOptions.getDefaultInstance(), view -> ListQuotasResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
                 .addAllNamespaces(uses.list(view, request.getAll(), wanted))

@@ -17,9 +17,9 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.ReadFilter;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.GrayPolicy;
@@ -45,10 +45,10 @@ final class Explainer {
     private final PolicyRule rule;
     private final TrafficPolicies policies;
     private final KnownServices services;
-    private final Gate gate;
+    private final Authorizer gate;
 
     /** @param gate decides which services the caller may read */
-    Explainer(PolicyRule rule, TrafficPolicies policies, KnownServices services, Gate gate) {
+    Explainer(PolicyRule rule, TrafficPolicies policies, KnownServices services, Authorizer gate) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;

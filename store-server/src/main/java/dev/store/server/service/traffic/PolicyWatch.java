@@ -5,7 +5,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.grpc.AnswerStream;
+import dev.store.server.core.stream.ResponseStream;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One watch of traffic policies. It remembers only the last version that it sent of each policy, so a slow subscriber
  * gets the newest version and needs no queue.
  */
-final class PolicyWatch extends AnswerStream<TrafficWatchResponse> {
+final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
     private static final int MESSAGE_BYTES = 256 * 1024;
     private static final int MESSAGES_PER_TURN = 16;
 

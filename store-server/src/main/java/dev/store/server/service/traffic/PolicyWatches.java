@@ -8,7 +8,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.traffic.TrafficPolicies;
@@ -73,7 +73,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
             Predicate<String> isReadable,
             ServerCallStreamObserver<TrafficWatchResponse> call,
             Records records,
-            Headers headers) {
+            ResponseHeaders headers) {
         if (services.size() > Limits.TRAFFIC_WATCH_SERVICES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
@@ -98,7 +98,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
                 ? List.of(new Place(namespace, ""))
                 : names.stream().map(name -> new Place(namespace, name)).toList();
         watch.listen();
-        var unusedToo = watch.ended().thenRun(() -> {
+        var unusedToo = watch.whenClosed().thenRun(() -> {
             count.decrementAndGet();
             leave(places, watch);
         });
@@ -108,7 +108,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
                 return;
             }
             places.forEach(place -> watches.subscribe(place, watch));
-            if (watch.ended().isDone()) {
+            if (watch.whenClosed().isDone()) {
                 leave(places, watch);
                 return;
             }

@@ -16,9 +16,9 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.Records;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 final class TrafficService {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 
-    private static final Rule<TrafficWatchRequest> WATCH = Rule.shows((rights, caller, request) -> {
+    private static final MethodPermission<TrafficWatchRequest> WATCH = MethodPermission.reads((rights, caller, request) -> {
         if (request.getServicesCount() == 0) {
             rights.require(RequiredPermission.read(KIND, caller.namespace(), entry("")));
         }
@@ -42,7 +42,7 @@ final class TrafficService {
 
     private final TrafficPolicies policies;
     private final Records records;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final Explainer explainer;
     private final PolicyWatches watches;
     private final Quotas quotas;
@@ -50,7 +50,7 @@ final class TrafficService {
     TrafficService(
             TrafficPolicies policies,
             Records records,
-            Headers headers,
+            ResponseHeaders headers,
             Explainer explainer,
             PolicyWatches watches,
             Quotas quotas) {
@@ -72,10 +72,10 @@ final class TrafficService {
 
     ServerServiceDefinition bound() {
         return new ServiceMethods(TrafficGrpc.getServiceDescriptor(), Caller.STORE)
-                .answer(TrafficGrpc.getGetMethod(), Rule.read(KIND, request -> entry(request.getService())), this::get)
-                .answer(
+                .unary(TrafficGrpc.getGetMethod(), MethodPermission.read(KIND, request -> entry(request.getService())), this::get)
+                .unary(
                         TrafficGrpc.getExplainMethod(),
-                        Rule.read(KIND, request -> entry(request.getService())),
+                        MethodPermission.read(KIND, request -> entry(request.getService())),
                         this::explain)
                 .serve(TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> {
                     for (int i = 0; i < request.getServicesCount(); i++) {

@@ -5,7 +5,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.raft.ReplicaInfo;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.KnownServices;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class InMemoryDns implements KnownServices {
                 new ReplicaInfo.MemberAddress(1, "m1", "10.9.0.1:7400", "10.9.0.1:7401", false),
                 new ReplicaInfo.MemberAddress(2, "m2", "10.9.0.2:7400", "10.9.0.2:7401", true));
         DnsNameLookup names = new DnsNameLookup(this, () -> DnsMembers.asService(members), Runnable::run, () -> 0);
-        DnsZone zone = new DnsZone(names, new HostLookups(InMemoryDns::resolve), Gate.open(), () -> true, Duration.ofSeconds(7));
+        DnsZone zone = new DnsZone(names, new HostLookups(InMemoryDns::resolve), Authorizer.open(), () -> true, Duration.ofSeconds(7));
         responder = new DnsResponder(zone, new DnsMetrics());
     }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.Credential;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.ReadPool;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
 import dev.store.server.testing.OneNode;
@@ -70,7 +70,7 @@ class SharedLoginsTest extends OneNode {
         nowMs += Duration.ofHours(1).toMillis();
         String second = token();
         accounts.logins()
-                .logout(CLIENT.as(name(), Credential.id(Gate.hash(second))))
+                .logout(CLIENT.as(name(), Credential.id(Authorizer.hash(second))))
                 .join();
 
         assertThat(List.of(first, second, token())).doesNotHaveDuplicates();
@@ -106,7 +106,7 @@ class SharedLoginsTest extends OneNode {
         for (int hour = 0; hour < 13; hour++) {
             nowMs += Duration.ofHours(1).toMillis();
             for (String token : List.of(shared, fixed)) {
-                replica.access().credentials().isValid(Credential.id(Gate.hash(token)), name(), nowMs);
+                replica.access().credentials().isValid(Credential.id(Authorizer.hash(token)), name(), nowMs);
             }
             renewal.renew().join();
         }
@@ -143,6 +143,6 @@ class SharedLoginsTest extends OneNode {
     }
 
     private @Nullable Credential credential(String token) {
-        return replica.access().credentials().find(Gate.hash(token));
+        return replica.access().credentials().find(Authorizer.hash(token));
     }
 }

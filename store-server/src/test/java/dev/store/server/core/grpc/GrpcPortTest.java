@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class GrpcPortTest {
     @Test
     void membersMayAlwaysPingAsOftenAsTheyDo() {
-        assertThat(GrpcPort.permittedMillis(Duration.ofHours(1))).isLessThan(GrpcPort.MEMBERS_PING.toMillis());
+        assertThat(GrpcPort.permittedMillis(Duration.ofHours(1))).isLessThan(GrpcPort.PEER_PING_INTERVAL.toMillis());
         assertThat(GrpcPort.permittedMillis(Duration.ofSeconds(1))).isEqualTo(1_000);
     }
 }

@@ -8,6 +8,10 @@ import dev.store.api.v1.DeleteResponse;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.OperationId;
 import dev.store.raft.Caller;
+import dev.store.server.core.auth.AuthorizedHandler;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.CallerResolver;
+import dev.store.server.core.auth.MethodPermission;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -39,9 +43,9 @@ class ServiceMethodsTest {
     private final BlockingQueue<Caller> seen = new LinkedBlockingQueue<>();
 
     @Test
-    void aCallerIsTheFarEndOfTheConnectionAndWhatTheRequestNames() throws Exception {
+    void theCallerIsBuiltFromTheConnectionAndTheRequest() throws Exception {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addTransportFilter(new Callers.Addresses(Gate.open()))
+                .addTransportFilter(new CallerResolver.TransportFilter(Authorizer.open()))
                 .addService(service())
                 .build()
                 .start();
@@ -63,7 +67,7 @@ class ServiceMethodsTest {
     @Test
     void onlyACallFromWithinTheProcessSpeaksForAnotherAddress() throws Exception {
         Server server = InProcessServerBuilder.forName("callers")
-                .addTransportFilter(new Callers.Addresses(Gate.open()))
+                .addTransportFilter(new CallerResolver.TransportFilter(Authorizer.open()))
                 .addService(service())
                 .build()
                 .start();
@@ -79,9 +83,9 @@ class ServiceMethodsTest {
     }
 
     @Test
-    void aTransportWithoutTheAuthorizerServesNobody() throws Exception {
+    void aTransportWithoutTheAuthorizerDeniesAllCalls() throws Exception {
         Server server = InProcessServerBuilder.forName("no-authorizer")
-                .addService(ServerInterceptors.intercept(service(), new FailureInterceptor(new CallFigures())))
+                .addService(ServerInterceptors.intercept(service(), new FailureInterceptor(new CallMetrics())))
                 .build()
                 .start();
         ManagedChannel channel =
@@ -116,7 +120,7 @@ class ServiceMethodsTest {
                 .addMethod(KVGrpc.getDeleteMethod())
                 .build();
         return new ServiceMethods(deleting, Caller.STORE)
-                .answer(KVGrpc.getDeleteMethod(), Rule.open(), (caller, request) -> {
+                .unary(KVGrpc.getDeleteMethod(), MethodPermission.open(), (caller, request) -> {
                     seen.add(caller);
                     return CompletableFuture.completedFuture(DeleteResponse.getDefaultInstance());
                 })
@@ -125,7 +129,7 @@ class ServiceMethodsTest {
 
     private static KVGrpc.KVBlockingStub stub(ManagedChannel channel, String saysItIsFor) {
         Metadata headers = new Metadata();
-        headers.put(Callers.FOR, saysItIsFor);
+        headers.put(CallerResolver.CLIENT_ADDRESS, saysItIsFor);
         return KVGrpc.newBlockingStub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 

@@ -2,7 +2,7 @@ package dev.store.server.core.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
@@ -39,7 +39,7 @@ class HealthMonitorTest {
         Endpoint any = new Endpoint("127.0.0.1", 0);
         ClientSettings settings = new ClientSettings(
                 any, any, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        server = new GrpcPort(settings, loops.group(), 1 << 20, Gate.open())
+        server = new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open())
                 .add(monitor.service())
                 .start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())

@@ -3,10 +3,10 @@ package dev.store.server.core.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpResponse;
-import dev.store.server.core.grpc.CertificateName;
-import dev.store.server.core.grpc.ClientCertificate;
-import dev.store.server.core.grpc.ForeignServices;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ClientCertificate;
+import dev.store.server.core.auth.ClientCertificateFilter;
+import dev.store.server.core.auth.ThirdPartyServices;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.ClientSettings;
@@ -56,7 +56,7 @@ class EncryptedHttpPortTest {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            String certificate = headers.get(CertificateName.HEADER);
+            String certificate = headers.get(ClientCertificateFilter.HEADER);
             seen.add(
                     certificate == null
                             ? null
@@ -79,9 +79,9 @@ class EncryptedHttpPortTest {
                                 .tls(),
                         "n1");
                 HttpServer server = new HttpPort(
-                                new GrpcPort(settings, loops.group(), 1 << 20, Gate.open())
+                                new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open())
                                         .check(names)
-                                        .add(ForeignServices.open(new HealthStatusManager()
+                                        .add(ThirdPartyServices.open(new HealthStatusManager()
                                                 .getHealthService()
                                                 .bindService())),
                                 () -> true,

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.core.grpc.HandoverPort;
+import dev.store.server.core.transport.HandoverPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.testing.EventLoops;
@@ -45,7 +45,7 @@ class HttpPortTest {
     void start() throws IOException {
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        routes = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, Gate.open()), () -> false)
+        routes = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open()), () -> false)
                 .add((routes, store) -> routes.add(
                                 "/ping",
                                 (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))

@@ -3,7 +3,7 @@ package dev.store.server.core.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpResponse;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
@@ -27,7 +27,7 @@ class PermissionChecksTest extends OneNode {
     @Test
     void aRouteThatChecksNothingIsDenied() throws Exception {
         TestRights.enforce(node());
-        Gate gate = Gate.of(node().server().replica());
+        Authorizer gate = Authorizer.of(node().server().replica());
         List<String> denials = new CopyOnWriteArrayList<>();
         gate.add((caller, method, reason, enforced) -> denials.add(caller.principal() + " " + method));
         Duration keepalive = Duration.ofSeconds(30);

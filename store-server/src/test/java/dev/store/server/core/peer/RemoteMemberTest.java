@@ -18,7 +18,7 @@ import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.StateHashes;
 import dev.store.raft.v1.TimeToLiveReply;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
@@ -61,7 +61,7 @@ class RemoteMemberTest {
         Endpoint any = new Endpoint("127.0.0.1", 0);
         ClientSettings settings = new ClientSettings(
                 any, any, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        server = new GrpcPort(settings, loops.group(), 1 << 20, Gate.open())
+        server = new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open())
                 .checkMembers(new ClusterGuard(CLUSTER, "n1"))
                 .addInternal(new MemberService(leader, UnaryOperator.identity()))
                 .start();

@@ -7,7 +7,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.keyspace.LogPosition;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.testing.AnswersTaken;
 import dev.store.server.testing.ScriptedReplica;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class SnapshotStreamTest {
     }
 
     private SnapshotStream newStream(boolean heartbeats) {
-        return new SnapshotStream(call, new Headers(new ScriptedReplica()), Runnable::run, heartbeats);
+        return new SnapshotStream(call, new ResponseHeaders(new ScriptedReplica()), Runnable::run, heartbeats);
     }
 
     private SnapshotFile file(int bytes) throws IOException {
@@ -60,7 +60,7 @@ class SnapshotStreamTest {
         SnapshotChunk last = call.answers.get(2);
         assertThat(last.getHead().getMaybeBehind()).isTrue();
         assertThat(last.getData().size()).isEqualTo(10);
-        assertThat(stream.ended()).isCompleted();
+        assertThat(stream.whenClosed()).isCompleted();
         assertThat(call.completed).isTrue();
     }
 
@@ -83,11 +83,11 @@ class SnapshotStreamTest {
         for (int i = 1; i < SnapshotStream.LOOKS; i++) {
             timer.look();
         }
-        assertThat(stream.ended()).isNotDone();
+        assertThat(stream.whenClosed()).isNotDone();
 
         timer.look();
 
-        assertThat(stream.ended()).isCompleted();
+        assertThat(stream.whenClosed()).isCompleted();
         assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(call.failure)).code())
                 .isEqualTo(ErrorCode.STREAM_EXPIRED);
     }
@@ -105,7 +105,7 @@ class SnapshotStreamTest {
             stream.wake();
             timer.look();
         }
-        assertThat(stream.ended()).isNotDone();
+        assertThat(stream.whenClosed()).isNotDone();
 
         call.room = Integer.MAX_VALUE;
         stream.wake();

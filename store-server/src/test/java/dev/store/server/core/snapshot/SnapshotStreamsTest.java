@@ -8,7 +8,7 @@ import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.keyspace.LogPosition;
-import dev.store.server.core.grpc.Headers;
+import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.testing.AnswersTaken;
 import dev.store.server.testing.ScriptedReplica;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class SnapshotStreamsTest {
 
     @BeforeEach
     void prepare() {
-        streams = new SnapshotStreams(replica, new Headers(replica), folder, Runnable::run, timer);
+        streams = new SnapshotStreams(replica, new ResponseHeaders(replica), folder, Runnable::run, timer);
         replica.setSnapshots(file -> {
             CompletableFuture<SnapshotFile> written = new CompletableFuture<>();
             copies.add(() -> written.complete(write(file)));

@@ -3,7 +3,7 @@ package dev.store.server.process.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.http.HttpBehind;
 import dev.store.server.core.http.HttpPort;
@@ -32,7 +32,7 @@ class NodeHttpTest {
                             ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5)),
                     loops.group(),
                     1 << 20,
-                    Gate.open()),
+                    Authorizer.open()),
             () -> true);
     private final HttpBehind behind = new HttpBehind(port);
     private final NodeHttp http = new NodeHttp(null, behind.handover(), loops.group());

@@ -23,7 +23,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.v1.AccessUserRecord;
-import dev.store.server.core.grpc.Identity;
+import dev.store.server.core.auth.Identity;
 import dev.store.server.settings.AccessSettings;
 import dev.store.server.testing.Fuzz;
 import java.io.IOException;

@@ -41,7 +41,7 @@ class RefusalsTest {
     }
 
     private void wouldRefuse(String user, String method) {
-        refusals.refused(
+        refusals.denied(
                 Caller.anonymous("10.0.0.1", Caller.STORE).as(user, 0),
                 method,
                 new StoreException(ErrorCode.PERMISSION_DENIED, "why"),

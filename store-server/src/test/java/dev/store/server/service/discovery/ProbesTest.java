@@ -11,7 +11,7 @@ import dev.store.api.v1.HttpCheck;
 import dev.store.api.v1.HttpHeader;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.TcpCheck;
-import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.settings.AddressRange;
 import dev.store.server.testing.Fuzz;
 import dev.store.server.testing.TestAuthority;
@@ -43,7 +43,7 @@ class ProbesTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final NameLookups names = new NameLookups(InetAddress::getAllByName, System::nanoTime);
+    private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
     private final Probes probes =
             new Probes(List.of(new AddressRange(InetAddress.getLoopbackAddress(), 32)), loops, names);
 

@@ -69,11 +69,11 @@ class UnreadServiceWatchTest {
         change();
         pass(Duration.ofSeconds(50));
         change();
-        assertThat(watch.ended()).isNotDone();
+        assertThat(watch.whenClosed()).isNotDone();
 
         pass(Duration.ofSeconds(11));
         change();
-        assertThat(watch.ended()).isDone();
+        assertThat(watch.whenClosed()).isDone();
         assertThat(GrpcErrors.fromGrpc(java.util.Objects.requireNonNull(call.failure))
                         .code())
                 .isEqualTo(ErrorCode.OVERLOADED);
@@ -93,6 +93,6 @@ class UnreadServiceWatchTest {
         call.room = 0;
         change();
 
-        assertThat(watch.ended()).isNotDone();
+        assertThat(watch.whenClosed()).isNotDone();
     }
 }

@@ -14,10 +14,10 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeChunk;
 import dev.store.api.v1.RangeRequest;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Headers;
-import dev.store.server.core.grpc.ReadPool;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.read.Reads;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.ManagedChannel;
@@ -101,11 +101,11 @@ class RangeStreamExpiryTest {
     }
 
     private static Server serve(Replica replica, ReadPool pool, ManualTimer timer) throws IOException {
-        Headers headers = new Headers(replica);
+        ResponseHeaders headers = new ResponseHeaders(replica);
         Reads reads = new Reads(replica, pool, Duration.ofSeconds(20));
         RangeStreams streams = new RangeStreams(reads, headers, timer, Limits.STREAM_LIFE);
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addTransportFilter(Gate.open().transportFilter())
+                .addTransportFilter(Authorizer.open().transportFilter())
                 .addService(new KvService(replica, reads, headers, streams))
                 .build()
                 .start();

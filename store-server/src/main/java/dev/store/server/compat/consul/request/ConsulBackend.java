@@ -25,7 +25,7 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.lease.LeaseState;
 import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.SessionId;
-import dev.store.server.core.grpc.ShownLeases;
+import dev.store.server.core.auth.VisibleLeases;
 import dev.store.server.core.http.Calls;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.records.Instances;
@@ -180,11 +180,11 @@ public final class ConsulBackend {
                 .thenCompose(permissions -> permissions.mayReturn(CompanionKeys.prefix(ByteString.EMPTY))
                         ? CompletableFuture.completedFuture(sessions)
                         : request.onEventLoop(core.reads().large(LOCAL, view -> {
-                            ShownLeases shown = ShownLeases.to(permissions.caller(), core.replica());
+                            VisibleLeases shown = VisibleLeases.to(permissions.caller(), core.replica());
                             return sessions.stream()
                                     .filter(session -> core.replica()
                                             .lease(session.getLeaseId())
-                                            .filter(shown::isShown)
+                                            .filter(shown::isVisible)
                                             .isPresent())
                                     .toList();
                         })));

@@ -44,8 +44,8 @@ import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.ModeChange;
 import dev.store.server.core.access.StoredAccount;
 import dev.store.server.core.access.UserChange;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -58,14 +58,14 @@ import org.jspecify.annotations.Nullable;
 /** etcd's Auth service, which manages Store's own users and roles (RBAC). */
 public final class EtcdAuth implements BindableService {
     private final Accounts accounts;
-    private final Gate authorizer;
+    private final Authorizer authorizer;
     private final EtcdHeaders headers;
     private final EtcdRoles roles;
     private volatile @Nullable LastChange lastChange;
 
     private record LastChange(AccessTable table, long revision) {}
 
-    public EtcdAuth(Accounts accounts, Gate authorizer, EtcdHeaders headers) {
+    public EtcdAuth(Accounts accounts, Authorizer authorizer, EtcdHeaders headers) {
         this.accounts = accounts;
         this.authorizer = authorizer;
         this.headers = headers;
@@ -75,26 +75,26 @@ public final class EtcdAuth implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         ServiceMethods methods = new ServiceMethods(AuthGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(AuthGrpc.getAuthEnableMethod(), write(), this::enable)
-                .answer(AuthGrpc.getAuthDisableMethod(), write(), this::disable)
-                .answer(AuthGrpc.getAuthStatusMethod(), Rule.open(), this::status)
-                .answer(AuthGrpc.getAuthenticateMethod(), Rule.login(), this::authenticate)
-                .answer(AuthGrpc.getUserAddMethod(), write(), this::add)
-                .answer(AuthGrpc.getUserGetMethod(), EtcdMethodPermissions.ofSelf(AuthUserGetRequest::getName), this::get)
-                .answer(AuthGrpc.getUserListMethod(), read(), this::list)
-                .answer(AuthGrpc.getUserDeleteMethod(), write(), this::delete)
-                .answer(AuthGrpc.getUserChangePasswordMethod(), write(), this::changePassword)
-                .answer(AuthGrpc.getUserGrantRoleMethod(), write(), this::grantRole)
-                .answer(AuthGrpc.getUserRevokeRoleMethod(), write(), this::revokeRole);
+                .unary(AuthGrpc.getAuthEnableMethod(), write(), this::enable)
+                .unary(AuthGrpc.getAuthDisableMethod(), write(), this::disable)
+                .unary(AuthGrpc.getAuthStatusMethod(), MethodPermission.open(), this::status)
+                .unary(AuthGrpc.getAuthenticateMethod(), MethodPermission.login(), this::authenticate)
+                .unary(AuthGrpc.getUserAddMethod(), write(), this::add)
+                .unary(AuthGrpc.getUserGetMethod(), EtcdMethodPermissions.ofSelf(AuthUserGetRequest::getName), this::get)
+                .unary(AuthGrpc.getUserListMethod(), read(), this::list)
+                .unary(AuthGrpc.getUserDeleteMethod(), write(), this::delete)
+                .unary(AuthGrpc.getUserChangePasswordMethod(), write(), this::changePassword)
+                .unary(AuthGrpc.getUserGrantRoleMethod(), write(), this::grantRole)
+                .unary(AuthGrpc.getUserRevokeRoleMethod(), write(), this::revokeRole);
         return roles.addTo(methods).bound();
     }
 
-    static <Q> Rule<Q> read() {
-        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    static <Q> MethodPermission<Q> read() {
+        return MethodPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
     }
 
-    static <Q> Rule<Q> write() {
-        return Rule.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+    static <Q> MethodPermission<Q> write() {
+        return MethodPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
     }
 
     private boolean isEnabled() {

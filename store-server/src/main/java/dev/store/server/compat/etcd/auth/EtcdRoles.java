@@ -33,7 +33,7 @@ import dev.store.server.core.access.RoleChange;
 import dev.store.server.core.access.RoleDeletion;
 import dev.store.server.core.access.StoredAccount;
 import dev.store.server.core.access.UserChange;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.ServiceMethods;
 import java.util.List;
 import java.util.Set;
@@ -56,25 +56,25 @@ final class EtcdRoles {
             .build();
 
     private final Accounts accounts;
-    private final Gate authorizer;
+    private final Authorizer authorizer;
     private final EtcdHeaders headers;
 
-    EtcdRoles(Accounts accounts, Gate authorizer, EtcdHeaders headers) {
+    EtcdRoles(Accounts accounts, Authorizer authorizer, EtcdHeaders headers) {
         this.accounts = accounts;
         this.authorizer = authorizer;
         this.headers = headers;
     }
 
     ServiceMethods addTo(ServiceMethods methods) {
-        return methods.answer(AuthGrpc.getRoleAddMethod(), EtcdAuth.write(), this::add)
-                .answer(
+        return methods.unary(AuthGrpc.getRoleAddMethod(), EtcdAuth.write(), this::add)
+                .unary(
                         AuthGrpc.getRoleGetMethod(),
                         EtcdMethodPermissions.ofOwnRole(authorizer, request -> RoleNames.toStore(request.getRole())),
                         this::get)
-                .answer(AuthGrpc.getRoleListMethod(), EtcdAuth.read(), this::list)
-                .answer(AuthGrpc.getRoleDeleteMethod(), EtcdAuth.write(), this::delete)
-                .answer(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth.write(), this::grant)
-                .answer(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth.write(), this::revoke);
+                .unary(AuthGrpc.getRoleListMethod(), EtcdAuth.read(), this::list)
+                .unary(AuthGrpc.getRoleDeleteMethod(), EtcdAuth.write(), this::delete)
+                .unary(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth.write(), this::grant)
+                .unary(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth.write(), this::revoke);
     }
 
     private CompletableFuture<AuthRoleAddResponse> add(Caller caller, AuthRoleAddRequest request) {

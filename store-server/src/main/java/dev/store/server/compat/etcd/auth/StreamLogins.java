@@ -3,7 +3,7 @@ package dev.store.server.compat.etcd.auth;
 import dev.store.server.compat.etcd.v3.ElectionGrpc;
 import dev.store.server.compat.etcd.v3.LockGrpc;
 import dev.store.server.core.access.LoginRenewal;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -31,7 +31,7 @@ public final class StreamLogins implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String token = isLong(call.getMethodDescriptor()) ? Gate.token(headers) : null;
+        String token = isLong(call.getMethodDescriptor()) ? Authorizer.token(headers) : null;
         if (token == null) {
             return next.startCall(call, headers);
         }

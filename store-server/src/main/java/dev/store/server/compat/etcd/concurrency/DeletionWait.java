@@ -9,7 +9,7 @@ import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchOutput;
 import dev.store.raft.watch.WatchSpec;
 import dev.store.raft.watch.Watcher;
-import dev.store.server.core.grpc.SerialTask;
+import dev.store.server.core.concurrent.SerialTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -50,15 +50,15 @@ public final class EtcdElections implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ElectionGrpc.getServiceDescriptor(), Caller.ETCD)
                 .serve(ElectionGrpc.getCampaignMethod(), EtcdMethodPermissions.joinQueue(request -> request.getName()), this::campaign)
-                .answer(
+                .unary(
                         ElectionGrpc.getProclaimMethod(),
                         EtcdMethodPermissions.write(request -> request.getLeader().getKey()),
                         this::proclaim)
-                .answer(
+                .unary(
                         ElectionGrpc.getResignMethod(),
                         EtcdMethodPermissions.write(request -> request.getLeader().getKey()),
                         this::resign)
-                .answer(ElectionGrpc.getLeaderMethod(), EtcdMethodPermissions.readLeader(request -> request.getName()), this::leader)
+                .unary(ElectionGrpc.getLeaderMethod(), EtcdMethodPermissions.readLeader(request -> request.getName()), this::leader)
                 .serve(ElectionGrpc.getObserveMethod(), EtcdMethodPermissions.readLeader(request -> request.getName()), this::observe)
                 .bound();
     }
@@ -155,7 +155,7 @@ public final class EtcdElections implements BindableService {
         quotas.countCallAsWatch(caller.namespace());
         ObserveCall observer = new ObserveCall(context, call, KeySelection.queuePrefix(request.getName()));
         observers.add(observer);
-        var unused = observer.ended().thenRun(() -> observers.remove(observer));
+        var unused = observer.whenClosed().thenRun(() -> observers.remove(observer));
         observer.start();
     }
 

@@ -13,9 +13,9 @@ import dev.store.server.compat.etcd.v3.LockRequest;
 import dev.store.server.compat.etcd.v3.LockResponse;
 import dev.store.server.compat.etcd.v3.UnlockRequest;
 import dev.store.server.compat.etcd.v3.UnlockResponse;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.Replies;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.CallDeadline;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -35,7 +35,7 @@ public final class EtcdLocks implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LockGrpc.getServiceDescriptor(), Caller.ETCD)
                 .serve(LockGrpc.getLockMethod(), EtcdMethodPermissions.joinQueue(request -> request.getName()), this::lock)
-                .answer(LockGrpc.getUnlockMethod(), EtcdMethodPermissions.write(request -> request.getKey()), this::unlock)
+                .unary(LockGrpc.getUnlockMethod(), EtcdMethodPermissions.write(request -> request.getKey()), this::unlock)
                 .bound();
     }
 
@@ -57,8 +57,8 @@ public final class EtcdLocks implements BindableService {
         Delete delete = EtcdTxnTranslator.delete(
                 DeleteRangeRequest.newBuilder().setKey(request.getKey()).build());
         return context.replica()
-                .propose(caller.command().setDelete(delete).build(), CallTime.left())
-                .thenApply(Replies::successful)
+                .propose(caller.command().setDelete(delete).build(), CallDeadline.remaining())
+                .thenApply(UnaryResponses::successful)
                 .thenApply(result -> UnlockResponse.newBuilder()
                         .setHeader(context.headers().at(result.getRevision()))
                         .build());

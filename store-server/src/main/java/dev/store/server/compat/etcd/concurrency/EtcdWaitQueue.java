@@ -23,7 +23,7 @@ import dev.store.server.compat.etcd.protocol.EtcdContext;
 import dev.store.server.compat.etcd.protocol.EtcdErrors;
 import dev.store.server.compat.etcd.protocol.EtcdTxnTranslator;
 import dev.store.server.compat.etcd.protocol.KeySelection;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.UnaryResponses;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -202,7 +202,7 @@ public final class EtcdWaitQueue {
         return context.initialRevision()
                 .before(() -> context.upgrade().await(command).thenCompose(admitted -> context.replica()
                         .propose(command)))
-                .thenApply(Replies::successful);
+                .thenApply(UnaryResponses::successful);
     }
 
     private static TxnOp putOp(ByteString key, long lease, ByteString value) {

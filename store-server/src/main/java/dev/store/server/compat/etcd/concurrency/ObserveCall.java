@@ -20,7 +20,7 @@ import dev.store.server.compat.etcd.protocol.KeySelection;
 import dev.store.server.compat.etcd.v3.KeyValue;
 import dev.store.server.compat.etcd.v3.LeaderResponse;
 import dev.store.server.compat.etcd.watch.EtcdEventEncoder;
-import dev.store.server.core.grpc.AnswerStream;
+import dev.store.server.core.stream.ResponseStream;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It keeps a copy of the candidates in memory, and writes only as fast as the client reads (backpressure). Unread
  * events wait in the watcher, whose buffer is bounded.
  */
-final class ObserveCall extends AnswerStream<LeaderResponse> {
+final class ObserveCall extends ResponseStream<LeaderResponse> {
     private static final int OUTPUT_BYTES = 64 * 1024;
 
     private final EtcdContext context;

@@ -31,11 +31,11 @@ import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.RangeStreamResponse;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.TxnResponse;
-import dev.store.server.core.grpc.BulkReads;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Replies;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.BulkReads;
+import dev.store.server.core.read.CallDeadline;
+import dev.store.server.core.read.Reads;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -118,11 +118,11 @@ public final class EtcdKv implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(KVGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(KVGrpc.getPutMethod(), EtcdMethodPermissions.PUT, this::put)
-                .answer(KVGrpc.getDeleteRangeMethod(), EtcdMethodPermissions.DELETE, this::deleteRange)
-                .answer(KVGrpc.getTxnMethod(), EtcdMethodPermissions.TXN, this::txn)
-                .answer(KVGrpc.getCompactMethod(), EtcdMethodPermissions.manage(), this::compact)
-                .answerEncoded(KVGrpc.getRangeMethod(), EtcdMethodPermissions.RANGE, this::range)
+                .unary(KVGrpc.getPutMethod(), EtcdMethodPermissions.PUT, this::put)
+                .unary(KVGrpc.getDeleteRangeMethod(), EtcdMethodPermissions.DELETE, this::deleteRange)
+                .unary(KVGrpc.getTxnMethod(), EtcdMethodPermissions.TXN, this::txn)
+                .unary(KVGrpc.getCompactMethod(), EtcdMethodPermissions.manage(), this::compact)
+                .unaryEncoded(KVGrpc.getRangeMethod(), EtcdMethodPermissions.RANGE, this::range)
                 .serve(KVGrpc.getRangeStreamMethod(), EtcdMethodPermissions.RANGE, this::rangeStream)
                 .bound();
     }
@@ -171,9 +171,9 @@ public final class EtcdKv implements BindableService {
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
         Command built = command.setEtcdRules(true).build();
-        Duration left = CallTime.left();
+        Duration left = CallDeadline.remaining();
         return initialRevision.before(() -> context.upgrade().await(built).thenCompose(admitted -> replica.propose(built, left)))
-                .thenApply(Replies::successful);
+                .thenApply(UnaryResponses::successful);
     }
 
     private static ReadOptions options(boolean serializable) {

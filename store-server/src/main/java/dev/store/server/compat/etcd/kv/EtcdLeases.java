@@ -23,12 +23,12 @@ import dev.store.server.compat.etcd.v3.LeaseRevokeResponse;
 import dev.store.server.compat.etcd.v3.LeaseStatus;
 import dev.store.server.compat.etcd.v3.LeaseTimeToLiveRequest;
 import dev.store.server.compat.etcd.v3.LeaseTimeToLiveResponse;
-import dev.store.server.core.grpc.CallTime;
-import dev.store.server.core.grpc.LeaseGuard;
-import dev.store.server.core.grpc.Replies;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.LeaseAuthorizer;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.auth.VisibleLeases;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.grpc.ShownLeases;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.CallDeadline;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.security.SecureRandom;
@@ -49,9 +49,9 @@ public final class EtcdLeases implements BindableService {
     private static final SecureRandom IDS = new SecureRandom();
 
     private final EtcdContext context;
-    private final LeaseGuard guard;
+    private final LeaseAuthorizer guard;
 
-    public EtcdLeases(EtcdContext context, LeaseGuard guard) {
+    public EtcdLeases(EtcdContext context, LeaseAuthorizer guard) {
         this.guard = guard;
         this.context = context;
     }
@@ -59,12 +59,12 @@ public final class EtcdLeases implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.ETCD)
-                .answer(LeaseGrpc.getLeaseGrantMethod(), Rule.leases(), this::leaseGrant)
-                .answer(LeaseGrpc.getLeaseRevokeMethod(), Rule.leases(), this::leaseRevoke)
-                .answer(LeaseGrpc.getLeaseTimeToLiveMethod(), Rule.leasesShown(), this::leaseTimeToLive)
-                .answer(LeaseGrpc.getLeaseLeasesMethod(), Rule.leasesShown(), this::leaseLeases)
-                .answerInOrder(
-                        LeaseGrpc.getLeaseKeepAliveMethod(), Rule.leases(), MAX_KEEP_ALIVES_IN_FLIGHT, this::leaseKeepAlive)
+                .unary(LeaseGrpc.getLeaseGrantMethod(), MethodPermission.writeLeases(), this::leaseGrant)
+                .unary(LeaseGrpc.getLeaseRevokeMethod(), MethodPermission.writeLeases(), this::leaseRevoke)
+                .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), MethodPermission.readLeases(), this::leaseTimeToLive)
+                .unary(LeaseGrpc.getLeaseLeasesMethod(), MethodPermission.readLeases(), this::leaseLeases)
+                .pipelined(
+                        LeaseGrpc.getLeaseKeepAliveMethod(), MethodPermission.writeLeases(), MAX_KEEP_ALIVES_IN_FLIGHT, this::leaseKeepAlive)
                 .bound();
     }
 
@@ -154,7 +154,7 @@ public final class EtcdLeases implements BindableService {
         return context.reads().large(EtcdContext.atLeast(reply.getRevision()), view -> {
             String method = LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName();
             guard.requireReadableKeys(caller, method, context.replica().lease(request.getID()).stream());
-            return response.addAllKeys(ShownLeases.to(caller, context.replica()).keys(request.getID()))
+            return response.addAllKeys(VisibleLeases.to(caller, context.replica()).keys(request.getID()))
                     .build();
         });
     }
@@ -173,7 +173,7 @@ public final class EtcdLeases implements BindableService {
             guard.requireReadableKeys(caller, method, context.replica().leases().stream());
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(context.headers().at(view.revision()));
-            ShownLeases.to(caller, context.replica())
+            VisibleLeases.to(caller, context.replica())
                     .leases(0)
                     .forEach(shown -> response.addLeases(
                             LeaseStatus.newBuilder().setID(shown.lease().id())));
@@ -182,10 +182,10 @@ public final class EtcdLeases implements BindableService {
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
-        Duration left = CallTime.left();
+        Duration left = CallDeadline.remaining();
         return context.initialRevision()
                 .before(() -> context.replica().propose(command.build(), left))
-                .thenApply(Replies::successful);
+                .thenApply(UnaryResponses::successful);
     }
 
     /** Rounds up, because a TTL of 0 would mean that the lease does not exist. */

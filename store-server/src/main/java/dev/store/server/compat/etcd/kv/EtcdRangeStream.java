@@ -14,7 +14,7 @@ import dev.store.server.compat.etcd.v3.KeyValue;
 import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.RangeResponse;
 import dev.store.server.compat.etcd.v3.RangeStreamResponse;
-import dev.store.server.core.grpc.AnswerStream;
+import dev.store.server.core.stream.ResponseStream;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Semaphore;
@@ -26,7 +26,7 @@ import java.util.concurrent.Semaphore;
  * <p>Each chunk is read from a new view, at the revision of the first. A slow client therefore pins no storage. As in etcd, the
  * stream fails if that revision is compacted before the last chunk.
  */
-final class EtcdRangeStream extends AnswerStream<RangeStreamResponse> {
+final class EtcdRangeStream extends ResponseStream<RangeStreamResponse> {
     private static final int CHUNK_BYTES = 512 << 10;
     private static final int SORTED_BYTES = 4 << 20;
 

@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
-import dev.store.server.core.grpc.AnswerMemory;
+import dev.store.server.core.memory.ResponseMemory;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -35,7 +35,7 @@ final class RangeBudget implements AutoCloseable {
      * times, so it gets no more than a page.
      */
     static RangeBudget of(Caller caller) {
-        long available = caller.route().isEmpty() ? 2 * AnswerMemory.ofProcess().maxBytes() : 0;
+        long available = caller.route().isEmpty() ? 2 * ResponseMemory.ofProcess().maxBytes() : 0;
         long maxBytes = Math.max(Limits.ETCD_RANGE_BYTES, Math.min(available, Limits.ETCD_WHOLE_RANGE_BYTES));
         return new RangeBudget(Limits.ETCD_RANGE_BYTES, maxBytes, OVERSIZED);
     }
@@ -55,7 +55,7 @@ final class RangeBudget implements AutoCloseable {
                             + " bytes; set a limit and page through the keys in order, or use RangeStream");
         }
         if (bytes > pageBytes && !holdsPermit) {
-            holdsPermit = AnswerMemory.ofProcess().hasRoom() && oversized.tryAcquire();
+            holdsPermit = ResponseMemory.ofProcess().hasRoom() && oversized.tryAcquire();
             if (!holdsPermit) {
                 throw new StoreException(
                         ErrorCode.OVERLOADED, "range: another very large response is in flight; try again");

@@ -3,7 +3,7 @@ package dev.store.server.compat.etcd.protocol;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
-import dev.store.server.core.grpc.Reads;
+import dev.store.server.core.read.Reads;
 import java.util.concurrent.Executor;
 
 /**

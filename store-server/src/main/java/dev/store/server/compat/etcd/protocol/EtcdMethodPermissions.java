@@ -14,8 +14,8 @@ import dev.store.server.compat.etcd.v3.PutRequest;
 import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.WatchRequest;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.MethodPermission;
 import java.util.function.Function;
 
 /** The permissions that etcd's methods require. They are the same as for the equivalent {@code store.v1} methods. */
@@ -24,16 +24,16 @@ public final class EtcdMethodPermissions {
 
     private static final RequiredPermission ACCESS = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
-    public static final Rule<RangeRequest> RANGE =
-            Rule.read(KEYS, request -> NameRange.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
+    public static final MethodPermission<RangeRequest> RANGE =
+            MethodPermission.read(KEYS, request -> NameRange.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
 
-    public static final Rule<PutRequest> PUT = Rule.changes(
+    public static final MethodPermission<PutRequest> PUT = MethodPermission.writes(
             (permissions, caller, request) -> RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.put(request)));
 
-    public static final Rule<DeleteRangeRequest> DELETE = Rule.changes(
+    public static final MethodPermission<DeleteRangeRequest> DELETE = MethodPermission.writes(
             (permissions, caller, request) -> RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.delete(request)));
 
-    public static final Rule<TxnRequest> TXN = new Rule<>(
+    public static final MethodPermission<TxnRequest> TXN = new MethodPermission<>(
             (permissions, caller, request) -> {
                 RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.txn(request));
                 // An empty transaction names no key, but returns the revision.
@@ -42,17 +42,17 @@ public final class EtcdMethodPermissions {
             request -> !TxnRequests.writes(EtcdTxnTranslator.txn(request)),
             false);
 
-    public static final Rule<WatchRequest> WATCH = Rule.<WatchRequest>shows((permissions, caller, request) -> {
+    public static final MethodPermission<WatchRequest> WATCH = MethodPermission.<WatchRequest>reads((permissions, caller, request) -> {
                 if (request.hasCreateRequest()) {
                     requireWatch(permissions, caller.namespace(), request);
                 } else {
                     permissions.requireAny();
                 }
             })
-            .each();
+            .perRequest();
 
     /** Every known caller may list alarms. The other actions are for operators. */
-    public static final Rule<AlarmRequest> ALARM = Rule.shows((permissions, caller, request) -> {
+    public static final MethodPermission<AlarmRequest> ALARM = MethodPermission.reads((permissions, caller, request) -> {
         if (request.getAction() == AlarmRequest.AlarmAction.GET) {
             permissions.requireAny();
         } else {
@@ -69,23 +69,23 @@ public final class EtcdMethodPermissions {
     }
 
     /** Joining the queue of a lock or election needs write permission on the prefix of its name. */
-    public static <Q> Rule<Q> joinQueue(Function<Q, ByteString> name) {
-        return Rule.write(KEYS, request -> NameRange.prefix(KeySelection.queuePrefix(name.apply(request))));
+    public static <Q> MethodPermission<Q> joinQueue(Function<Q, ByteString> name) {
+        return MethodPermission.write(KEYS, request -> NameRange.prefix(KeySelection.queuePrefix(name.apply(request))));
     }
 
     /** Reading the leader of an election needs read permission on the prefix of its name. */
-    public static <Q> Rule<Q> readLeader(Function<Q, ByteString> name) {
-        return Rule.read(KEYS, request -> NameRange.prefix(KeySelection.queuePrefix(name.apply(request))));
+    public static <Q> MethodPermission<Q> readLeader(Function<Q, ByteString> name) {
+        return MethodPermission.read(KEYS, request -> NameRange.prefix(KeySelection.queuePrefix(name.apply(request))));
     }
 
     /** Write permission on one key. */
-    public static <Q> Rule<Q> write(Function<Q, ByteString> key) {
-        return Rule.write(KEYS, request -> NameRange.of(key.apply(request)));
+    public static <Q> MethodPermission<Q> write(Function<Q, ByteString> key) {
+        return MethodPermission.write(KEYS, request -> NameRange.of(key.apply(request)));
     }
 
     /** Reading a user needs read permission on access control, unless the caller is that user. */
-    public static <Q> Rule<Q> ofSelf(Function<Q, String> user) {
-        return Rule.shows((permissions, caller, request) -> {
+    public static <Q> MethodPermission<Q> ofSelf(Function<Q, String> user) {
+        return MethodPermission.reads((permissions, caller, request) -> {
             if (caller.principal().isEmpty() || !caller.principal().equals(user.apply(request))) {
                 permissions.require(ACCESS);
             } else {
@@ -95,8 +95,8 @@ public final class EtcdMethodPermissions {
     }
 
     /** Reading a role needs read permission on access control, unless the caller has that role. */
-    public static <Q> Rule<Q> ofOwnRole(Gate authorizer, Function<Q, String> role) {
-        return Rule.shows((permissions, caller, request) -> {
+    public static <Q> MethodPermission<Q> ofOwnRole(Authorizer authorizer, Function<Q, String> role) {
+        return MethodPermission.reads((permissions, caller, request) -> {
             if (!authorizer.table().rolesOf(caller).contains(role.apply(request))) {
                 permissions.require(ACCESS);
             } else {
@@ -106,7 +106,7 @@ public final class EtcdMethodPermissions {
     }
 
     /** The permission to manage the cluster: members, snapshots and compaction. */
-    public static <Q> Rule<Q> manage() {
-        return Rule.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
+    public static <Q> MethodPermission<Q> manage() {
+        return MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
     }
 }

@@ -6,8 +6,8 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.core.grpc.Reads;
-import dev.store.server.core.grpc.Replies;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.RecordCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +62,7 @@ public final class InitialRevision {
                         .whenMissing(KEY)
                         .put(KEY, Empty.getDefaultInstance())
                         .build())
-                .thenApply(Replies::successful)
+                .thenApply(UnaryResponses::successful)
                 .thenCompose(result -> reads.fresh(EtcdContext.atLeast(result.getRevision())))
                 .thenAccept(revision -> {});
     }

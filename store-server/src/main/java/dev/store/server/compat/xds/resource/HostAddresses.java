@@ -2,7 +2,7 @@ package dev.store.server.compat.xds.resource;
 
 import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
-import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.core.records.KnownService;
 import io.netty.util.NetUtil;
@@ -27,7 +27,7 @@ public final class HostAddresses {
     /** How long the first lookup of a name may delay the endpoints of its service. */
     private static final long FIRST_LOOKUP_WAIT_MS = 1_000;
 
-    private final NameLookups lookups;
+    private final HostResolver lookups;
     private final Consumer<ServiceKey> changed;
     private final Map<String, Host> hosts = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
@@ -44,7 +44,7 @@ public final class HostAddresses {
      *
      * @param changed is called for each service whose instances have new addresses
      */
-    public HostAddresses(NameLookups lookups, Consumer<ServiceKey> changed) {
+    public HostAddresses(HostResolver lookups, Consumer<ServiceKey> changed) {
         this.lookups = lookups;
         this.changed = changed;
     }

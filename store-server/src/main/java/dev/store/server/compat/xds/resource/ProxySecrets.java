@@ -7,7 +7,7 @@ import dev.store.server.compat.xds.v3.CertificateValidationContext;
 import dev.store.server.compat.xds.v3.DataSource;
 import dev.store.server.compat.xds.v3.Secret;
 import dev.store.server.compat.xds.v3.TlsCertificate;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.tls.HandedCertificates;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +26,14 @@ public final class ProxySecrets {
     static final String CA_BUNDLE = "authorities";
 
     private final @Nullable HandedCertificates files;
-    private final Gate authorizer;
+    private final Authorizer authorizer;
 
     /**
      * Creates the secret source.
      *
      * @param files null if no proxy certificates are configured
      */
-    public ProxySecrets(@Nullable HandedCertificates files, Gate authorizer) {
+    public ProxySecrets(@Nullable HandedCertificates files, Authorizer authorizer) {
         this.files = files;
         this.authorizer = authorizer;
     }

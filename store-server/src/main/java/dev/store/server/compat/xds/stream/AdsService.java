@@ -1,7 +1,7 @@
 package dev.store.server.compat.xds.stream;
 
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -26,11 +26,11 @@ public final class AdsService implements BindableService {
         return new ServiceMethods(AggregatedDiscoveryServiceGrpc.getServiceDescriptor(), XDS)
                 .open(
                         AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
-                        Rule.known(),
+                        MethodPermission.anyPermission(),
                         (caller, call) -> started(new SotwStream(caller, call, context, executor)))
                 .open(
                         AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(),
-                        Rule.known(),
+                        MethodPermission.anyPermission(),
                         (caller, call) -> started(new DeltaStream(caller, call, context, executor)))
                 .bound();
     }

@@ -19,10 +19,10 @@ import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.compat.xds.v3.Node;
+import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.grpc.ReadFilter;
-import dev.store.server.core.grpc.RequestStream;
-import dev.store.server.core.grpc.Unread;
+import dev.store.server.core.stream.RequestStream;
+import dev.store.server.core.stream.SlowConsumerDetector;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.EnumMap;
@@ -51,7 +51,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     private final Caller caller;
     private final XdsContext context;
-    private final Unread slowConsumer;
+    private final SlowConsumerDetector slowConsumer;
     private final ReadFilter filter;
     private final Set<SubscribedResource> changed = ConcurrentHashMap.newKeySet();
     private final Consumer<SubscribedResource> changeListener = this::changed;
@@ -81,12 +81,12 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
                 ? AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()
                 : AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod();
         this.filter = context.authorizer().filter(caller, method.getFullMethodName());
-        this.slowConsumer = new Unread(context.nanoClock());
+        this.slowConsumer = new SlowConsumerDetector(context.nanoClock());
     }
 
     private void changed(SubscribedResource item) {
-        if (slowConsumer.isTooLong()) {
-            fail(Unread.refusal("xDS stream", "reconnect"));
+        if (slowConsumer.hasTimedOut()) {
+            fail(SlowConsumerDetector.error("xDS stream", "reconnect"));
             return;
         }
         changed.add(item);
@@ -161,7 +161,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         if (isFresh()) {
             collectChanges();
             write();
-            slowConsumer.look(call().isReady());
+            slowConsumer.update(call().isReady());
         }
     }
 

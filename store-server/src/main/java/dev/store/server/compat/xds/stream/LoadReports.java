@@ -3,9 +3,9 @@ package dev.store.server.compat.xds.stream;
 import dev.store.server.compat.xds.v3.LoadReportingServiceGrpc;
 import dev.store.server.compat.xds.v3.LoadStatsRequest;
 import dev.store.server.compat.xds.v3.LoadStatsResponse;
-import dev.store.server.core.grpc.RequestStream;
-import dev.store.server.core.grpc.Rule;
+import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.stream.RequestStream;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -33,7 +33,7 @@ public final class LoadReports implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LoadReportingServiceGrpc.getServiceDescriptor(), AdsService.XDS)
-                .open(LoadReportingServiceGrpc.getStreamLoadStatsMethod(), Rule.known(), (caller, call) -> {
+                .open(LoadReportingServiceGrpc.getStreamLoadStatsMethod(), MethodPermission.anyPermission(), (caller, call) -> {
                     IdleStream stream = new IdleStream(call);
                     streams.add(stream);
                     stream.start();

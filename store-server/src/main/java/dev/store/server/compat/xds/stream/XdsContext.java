@@ -2,7 +2,7 @@ package dev.store.server.compat.xds.stream;
 
 import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
-import dev.store.server.core.grpc.Gate;
+import dev.store.server.core.auth.Authorizer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -19,7 +19,7 @@ public record XdsContext(
         ProxySecrets secrets,
         NackMetrics nacks,
         Freshness freshness,
-        Gate authorizer,
+        Authorizer authorizer,
         LongSupplier clockMs,
         LongSupplier nanoClock) {
     /** The freshness of this member's views. */

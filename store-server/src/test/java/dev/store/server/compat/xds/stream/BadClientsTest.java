@@ -42,7 +42,7 @@ class BadClientsTest {
 
         assertThat(good.answers).hasSize(before + 1);
         assertThat(port(good)).isEqualTo(9_999);
-        assertThat(other.ended()).isNotDone();
+        assertThat(other.whenClosed()).isNotDone();
     }
 
     private static DiscoveryResponse last(AnswersTaken<DiscoveryResponse> call) {
@@ -110,7 +110,7 @@ class BadClientsTest {
         plane.advanceClock(Duration.ofSeconds(61));
         plane.change("a", 3);
 
-        assertThat(stream.ended()).isDone();
+        assertThat(stream.whenClosed()).isDone();
         assertThat(code(bad)).isEqualTo(ErrorCode.OVERLOADED);
         assertThat(bad.failure).hasMessageContaining("nothing was read for 60 s");
     }
@@ -129,8 +129,8 @@ class BadClientsTest {
     void clientsAreRefusedOnceTheMemberLimitIsReached() {
         String[] names =
                 IntStream.range(0, Limits.XDS_RESOURCES).mapToObj(i -> "s" + i).toArray(String[]::new);
-        assertThat(plane.connect(bad, names).ended()).isNotDone();
-        assertThat(plane.connect(new AnswersTaken<>(), names).ended()).isNotDone();
+        assertThat(plane.connect(bad, names).whenClosed()).isNotDone();
+        assertThat(plane.connect(new AnswersTaken<>(), names).whenClosed()).isNotDone();
         AnswersTaken<DiscoveryResponse> late = new AnswersTaken<>();
         plane.connect(late, names);
 

@@ -16,8 +16,8 @@ import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
-import dev.store.server.core.grpc.Gate;
-import dev.store.server.core.grpc.NameLookups;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.traffic.GrayPolicy;
@@ -55,7 +55,7 @@ final class InMemoryControlPlane implements KnownServices, TrafficPolicies, XdsC
     InMemoryControlPlane(long maxSubscriptions) {
         ServiceOutline outline = new ServiceOutline(this, this);
         registry = new XdsClientRegistry(outline, Runnable::run, maxSubscriptions);
-        NameLookups nobody = new NameLookups(
+        HostResolver nobody = new HostResolver(
                 name -> {
                     throw new UnknownHostException(name);
                 },
@@ -64,10 +64,10 @@ final class InMemoryControlPlane implements KnownServices, TrafficPolicies, XdsC
                 "n1",
                 new XdsResourceCache(this, this, new HostAddresses(nobody, serviceKey -> {}), outline),
                 registry,
-                new ProxySecrets(null, Gate.open()),
+                new ProxySecrets(null, Authorizer.open()),
                 new NackMetrics(),
                 this,
-                Gate.open(),
+                Authorizer.open(),
                 () -> 1,
                 () -> nanos);
     }

@@ -1,0 +1,11 @@
+package dev.store.server.core.auth;
+
+/**
+ * The checks that authorize the calls of one gRPC method.
+ *
+ * @param rule checks each request
+ * @param callers identifies the caller
+ * @param responses checks each response
+ * @param <Q> the request type
+ */
+public record AuthorizedMethod<Q>(MethodPermission<? super Q> rule, CallerResolver callers, ResponseCheck responses) {}

@@ -1,0 +1,14 @@
+package dev.store.server.core.auth;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** A response whose data is already serialized, in a form that {@link ResponseCheck} can read. */
+public interface EncodedResponse {
+    /** The serialized fields of the response message that hold stored data. */
+    ByteString data();
+
+    /** The namespace of that data; null if it is the namespace of the request. */
+    @Nullable
+    String namespace();
+}

@@ -1,0 +1,48 @@
+package dev.store.server.core.auth;
+
+import com.google.protobuf.Message;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+
+/** Puts third-party gRPC services, whose methods take no caller argument, behind the {@link Authorizer}. */
+public final class ThirdPartyServices {
+    private ThirdPartyServices() {}
+
+    /**
+     * Wraps a service so that its calls are authorized.
+     *
+     * @param via the interface that it belongs to, see {@link dev.store.raft.Caller}
+     * @param rule the rule for all its methods
+     */
+    public static ServerServiceDefinition authorized(ServerServiceDefinition service, String via, MethodPermission<Message> rule) {
+        ServerServiceDefinition.Builder authorized = ServerServiceDefinition.builder(service.getServiceDescriptor());
+        service.getMethods().forEach(method -> authorized.addMethod(authorized(messages(method), via, rule)));
+        return authorized.build();
+    }
+
+    private static <A> ServerMethodDefinition<Message, A> authorized(
+            ServerMethodDefinition<Message, A> method, String via, MethodPermission<Message> rule) {
+        AuthorizedMethod<Message> authorized = new AuthorizedMethod<>(
+                rule, CallerResolver.of(method.getMethodDescriptor(), via), ResponseCheck.of(method.getMethodDescriptor()));
+        return method.withServerCallHandler(new AuthorizedHandler<>((call, headers) -> AuthorizedCall.start(
+                CallerResolver.authorizer(call), authorized, call, headers, (caller, responses) -> method.getServerCallHandler()
+                        .startCall(responses, headers))));
+    }
+
+    /** Declares a service public: it holds no stored data, and credentials sent to it are ignored. */
+    public static ServerServiceDefinition open(ServerServiceDefinition service) {
+        ServerServiceDefinition.Builder open = ServerServiceDefinition.builder(service.getServiceDescriptor());
+        service.getMethods().forEach(method -> open.addMethod(open(method)));
+        return open.build();
+    }
+
+    private static <Q, A> ServerMethodDefinition<Q, A> open(ServerMethodDefinition<Q, A> method) {
+        return method.withServerCallHandler(new AuthorizedHandler<>(method.getServerCallHandler()));
+    }
+
+    /** All services here take protobuf messages. */
+    @SuppressWarnings("unchecked")
+    private static <A> ServerMethodDefinition<Message, A> messages(ServerMethodDefinition<?, A> method) {
+        return (ServerMethodDefinition<Message, A>) method;
+    }
+}

@@ -1,0 +1,71 @@
+package dev.store.server.core.grpc;
+
+import dev.store.api.v1.StatusResponse;
+import dev.store.api.v1.TlsFigures;
+import dev.store.raft.watch.WatchHub;
+import dev.store.server.core.memory.MemoryBudget;
+import dev.store.server.core.tls.NodeTls;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Adds process-level information, which the replica does not have, to a status response. */
+public final class NodeStatusReporter {
+    /** The version of the server and the git commit that it was built from. */
+    public record Build(String version, String commit) {}
+
+    private final Build build;
+    private final ResponseHeaders headers;
+    private final WatchHub hub;
+    private final MemoryBudget memory;
+    private final Supplier<List<String>> problems;
+    private final LongSupplier uptimeSeconds;
+    private final @Nullable NodeTls tls;
+
+    /**
+     * Creates the reporter.
+     *
+     * @param problems supplies further warnings about the node, for operators
+     * @param tls null if TLS is off
+     */
+    public NodeStatusReporter(
+            Build build,
+            ResponseHeaders headers,
+            WatchHub hub,
+            MemoryBudget memory,
+            Supplier<List<String>> problems,
+            LongSupplier uptimeSeconds,
+            @Nullable NodeTls tls) {
+        this.build = build;
+        this.headers = headers;
+        this.hub = hub;
+        this.memory = memory;
+        this.problems = problems;
+        this.uptimeSeconds = uptimeSeconds;
+        this.tls = tls;
+    }
+
+    /** Returns the status with the version, uptime, watch count, memory, TLS state and problems of this process. */
+    public StatusResponse complete(StatusResponse status) {
+        TlsFigures.Builder encryption = TlsFigures.newBuilder().setMode("off");
+        if (tls != null) {
+            encryption
+                    .setMode(tls.mode().name().toLowerCase(Locale.ROOT))
+                    .setExpiresAtMs(tls.expiresAt().toEpochMilli());
+        }
+        return status.toBuilder()
+                .setHeader(headers.now())
+                .setVersion(build.version())
+                .setCommit(build.commit())
+                .setWatches(hub.size())
+                .setUptimeSeconds(uptimeSeconds.getAsLong())
+                .addAllProblems(memory.problems())
+                .addAllProblems(tls == null ? List.of() : tls.problems())
+                .addAllProblems(problems.get())
+                .addAllMemory(memory.toProto())
+                .setTls(encryption)
+                .build();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.store.server.core.read;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.NamedThreads;
+import dev.store.server.core.concurrent.FatalErrors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * The thread pool for reads that may access the disk, so that they never block an event loop. The queue is bounded, and
+ * a read is rejected when it is full.
+ */
+public final class ReadPool implements AutoCloseable {
+    private final ThreadPoolExecutor threads;
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final int queue;
+
+    /**
+     * Starts the pool.
+     *
+     * @param count the number of threads
+     * @param queue the maximum number of queued reads
+     */
+    public ReadPool(int count, int queue) {
+        this.queue = queue;
+        threads = new ThreadPoolExecutor(
+                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads("store-read"));
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Runs a read. Fails immediately with {@code OVERLOADED} if the queue is full. */
+    public <T> CompletableFuture<T> submit(Supplier<T> read) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        if (waiting.incrementAndGet() > queue) {
+            waiting.decrementAndGet();
+            response.completeExceptionally(new StoreException(
+                    ErrorCode.OVERLOADED, "reads waiting: " + queue + " (expected: fewer, try again later)"));
+            return response;
+        }
+        try {
+            threads.execute(() -> {
+                waiting.decrementAndGet();
+                run(read, response);
+            });
+        } catch (RejectedExecutionException e) {
+            response.completeExceptionally(new StoreException(ErrorCode.NOT_READY, "the member is stopping"));
+        }
+        return response;
+    }
+
+    /**
+     * An executor without the queue limit, for streams that were already admitted. Each stream has at most one queued
+     * task.
+     */
+    public Executor forStreams() {
+        return threads;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+        try {
+            threads.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        threads.shutdownNow();
+    }
+
+    private static <T> void run(Supplier<T> read, CompletableFuture<T> response) {
+        try {
+            response.complete(read.get());
+        } catch (OutOfMemoryError e) {
+            FatalErrors.escalate(e);
+            response.completeExceptionally(e);
+        } catch (RuntimeException | Error e) {
+            response.completeExceptionally(e);
+        }
+    }
+}
