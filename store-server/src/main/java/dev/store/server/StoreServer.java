@@ -14,7 +14,7 @@ import dev.store.server.core.grpc.ReadinessInterceptor;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServerReflectionServices;
 import dev.store.server.core.health.HealthMonitor;
-import dev.store.server.core.health.Probes;
+import dev.store.server.core.health.HealthProbes;
 import dev.store.server.core.http.HttpBehind;
 import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.memory.MemoryBudget;
@@ -124,7 +124,7 @@ public final class StoreServer implements AutoCloseable {
         forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
-        lazyHttp = new HttpBehind(routes.add(new Probes(replica, health)));
+        lazyHttp = new HttpBehind(routes.add(new HealthProbes(replica, health)));
         grpc.enableHttp(lazyHttp.handover()).add(health.service());
         ServerReflectionServices.services().forEach(grpc::add);
         port = grpc.start();

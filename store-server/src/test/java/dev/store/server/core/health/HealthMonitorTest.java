@@ -77,7 +77,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void aNodeThatStopsSaysSoForGood() {
+    void aStoppingNodeStaysNotServing() {
         monitor.check();
         monitor.stop();
         monitor.check();

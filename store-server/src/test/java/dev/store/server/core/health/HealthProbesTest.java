@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the liveness, startup and readiness probes. */
-class ProbesTest extends OneNode {
+class HealthProbesTest extends OneNode {
     private static final MemberAddress VOTER = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
     private static final MemberAddress ADDED = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", true);
 
@@ -25,77 +25,77 @@ class ProbesTest extends OneNode {
                 1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, leader, 5, applied, 40, ready, List.of(self));
     }
 
-    private static List<String> failures(List<Check> checks) {
+    private static List<String> failures(List<ProbeCheck> checks) {
         return checks.stream()
                 .filter(check -> !check.passed())
-                .map(Check::remark)
+                .map(ProbeCheck::remark)
                 .toList();
     }
 
-    private static void livesAndHasStarted(Glance glance) {
-        assertThat(failures(glance.lives())).isEmpty();
-        assertThat(failures(glance.hasStarted())).isEmpty();
+    private static void livesAndHasStarted(ProbeState glance) {
+        assertThat(failures(glance.liveness())).isEmpty();
+        assertThat(failures(glance.startup())).isEmpty();
     }
 
     @Test
     void aMemberThatKeepsUpIsReady() {
-        Glance glance = new Glance(info("n2", 40, true, VOTER), false, false);
+        ProbeState glance = new ProbeState(info("n2", 40, true, VOTER), false, false);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).isEmpty();
+        assertThat(failures(glance.readiness())).isEmpty();
     }
 
     /** Restarting this member would not bring the others back. */
     @Test
     void withoutALeaderAMemberIsNotReadyButLives() {
-        Glance glance = new Glance(info(null, 40, false, VOTER), false, false);
+        ProbeState glance = new ProbeState(info(null, 40, false, VOTER), false, false);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).containsExactly("no leader is known");
-        livesAndHasStarted(new Glance(info(null, -1, false, VOTER), false, false));
+        assertThat(failures(glance.readiness())).containsExactly("no leader is known");
+        livesAndHasStarted(new ProbeState(info(null, -1, false, VOTER), false, false));
     }
 
     @Test
     void aNodeThatWaitsToBeAddedIsNotReadyButLives() {
-        Glance glance = new Glance(info(null, -1, false, ADDED), false, false);
+        ProbeState glance = new ProbeState(info(null, -1, false, ADDED), false, false);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).contains("the node is waiting to be added to a cluster");
+        assertThat(failures(glance.readiness())).contains("the node is waiting to be added to a cluster");
     }
 
     @Test
-    void aMemberThatIsSentItsStateIsStillStarting() {
-        Glance glance = new Glance(info("n2", -1, false, VOTER), false, false);
+    void aMemberThatIsReceivingItsStateIsStillStarting() {
+        ProbeState glance = new ProbeState(info("n2", -1, false, VOTER), false, false);
 
-        assertThat(failures(glance.lives())).isEmpty();
-        assertThat(failures(glance.hasStarted())).containsExactly("the state is being received from another member");
-        assertThat(failures(glance.isReady())).containsExactly("applied -1 of 40 entries");
+        assertThat(failures(glance.liveness())).isEmpty();
+        assertThat(failures(glance.startup())).containsExactly("the state is being received from another member");
+        assertThat(failures(glance.readiness())).containsExactly("applied -1 of 40 entries");
     }
 
     /** The disks of all members fill up together, so otherwise no client could reach a member to delete data. */
     @Test
     void aMemberWhoseDiskIsFullIsReadyAndSaysSo() {
-        Glance glance = new Glance(info("n2", 40, true, VOTER), false, true);
+        ProbeState glance = new ProbeState(info("n2", 40, true, VOTER), false, true);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).isEmpty();
-        assertThat(Probes.text("readyz", glance.isReady(), true))
+        assertThat(failures(glance.readiness())).isEmpty();
+        assertThat(HealthProbes.text("readyz", glance.readiness(), true))
                 .endsWith("[+]disk ok: the disk is full, and only deletes are accepted\nreadyz check passed\n");
     }
 
     @Test
     void aNodeThatStopsIsNotReadyButLives() {
-        Glance glance = new Glance(info("n2", 40, true, VOTER), true, false);
+        ProbeState glance = new ProbeState(info("n2", 40, true, VOTER), true, false);
 
         livesAndHasStarted(glance);
-        assertThat(failures(glance.isReady())).containsExactly("the node is stopping");
+        assertThat(failures(glance.readiness())).containsExactly("the node is stopping");
     }
 
     @Test
-    void whatFailedIsToldAsKubernetesDoes() {
-        Glance glance = new Glance(info(null, 40, false, VOTER), false, false);
+    void failuresAreListedInKubernetesFormat() {
+        ProbeState glance = new ProbeState(info(null, 40, false, VOTER), false, false);
 
-        assertThat(Probes.text("readyz", glance.isReady(), false)).isEqualTo("""
+        assertThat(HealthProbes.text("readyz", glance.readiness(), false)).isEqualTo("""
                         [+]running ok
                         [+]member ok
                         [-]leader failed: no leader is known
@@ -106,7 +106,7 @@ class ProbesTest extends OneNode {
     }
 
     @Test
-    void eachProbeIsAnsweredWhereClientsConnect() throws Exception {
+    void eachProbeIsServedOnTheClientPort() throws Exception {
         for (String path : List.of("/livez", "/startupz", "/readyz")) {
             HttpResponse<String> brief = get(path);
             assertThat(brief.statusCode()).isEqualTo(200);

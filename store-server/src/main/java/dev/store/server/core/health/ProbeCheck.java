@@ -7,14 +7,14 @@ package dev.store.server.core.health;
  * @param passed whether the check passed
  * @param remark the reason for a failure, or a note; may be empty
  */
-record Check(String name, boolean passed, String remark) {
-    static Check passed(String name) {
-        return new Check(name, true, "");
+record ProbeCheck(String name, boolean passed, String remark) {
+    static ProbeCheck passed(String name) {
+        return new ProbeCheck(name, true, "");
     }
 
     /** Creates a result that has a remark only if the check failed. */
-    static Check of(String name, boolean passed, String otherwise) {
-        return new Check(name, passed, passed ? "" : otherwise);
+    static ProbeCheck of(String name, boolean passed, String otherwise) {
+        return new ProbeCheck(name, passed, passed ? "" : otherwise);
     }
 
     /** Formats the result as Kubernetes' own servers do. */

@@ -18,30 +18,30 @@ import java.util.function.Function;
  * Kubernetes' own servers. The response is {@code ok}, or the list of checks if one failed or {@code ?verbose} is
  * given. The probes are public, so they reveal no member names.
  */
-public final class Probes implements Guest {
+public final class HealthProbes implements Guest {
     private final Replica replica;
     private final HealthMonitor health;
 
     /** Creates the probes of a node. */
-    public Probes(Replica replica, HealthMonitor health) {
+    public HealthProbes(Replica replica, HealthMonitor health) {
         this.replica = replica;
         this.health = health;
     }
 
     @Override
     public void open(Routes routes, Calls store) {
-        routes.addPublic("/livez", probe("livez", Glance::lives))
-                .addPublic("/startupz", probe("startupz", Glance::hasStarted))
-                .addPublic("/readyz", probe("readyz", Glance::isReady));
+        routes.addPublic("/livez", probe("livez", ProbeState::liveness))
+                .addPublic("/startupz", probe("startupz", ProbeState::startup))
+                .addPublic("/readyz", probe("readyz", ProbeState::readiness));
     }
 
-    private HttpService probe(String name, Function<Glance, List<Check>> checks) {
+    private HttpService probe(String name, Function<ProbeState, List<ProbeCheck>> checks) {
         return (context, request) -> {
             if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
                 return HttpErrors.notAllowed(HttpMethod.GET);
             }
-            List<Check> all = checks.apply(new Glance(replica.info(), health.isStopped(), replica.isDiskFull()));
-            boolean passed = all.stream().allMatch(Check::passed);
+            List<ProbeCheck> all = checks.apply(new ProbeState(replica.info(), health.isStopped(), replica.isDiskFull()));
+            boolean passed = all.stream().allMatch(ProbeCheck::passed);
             return HttpResponse.of(
                     passed ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,
                     MediaType.PLAIN_TEXT_UTF_8,
@@ -49,7 +49,7 @@ public final class Probes implements Guest {
         };
     }
 
-    static String text(String name, List<Check> checks, boolean passed) {
+    static String text(String name, List<ProbeCheck> checks, boolean passed) {
         StringBuilder text = new StringBuilder();
         checks.forEach(check -> text.append(check.line()).append('\n'));
         return text.append(name)
