@@ -15,8 +15,8 @@ import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServerReflectionServices;
 import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.core.health.HealthProbes;
-import dev.store.server.core.http.HttpBehind;
 import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.metrics.Measured;
@@ -78,7 +78,7 @@ public final class StoreServer implements AutoCloseable {
     private final HealthMonitor health;
     private final Server port;
     private final ForwardingService forwarding;
-    private final HttpBehind lazyHttp;
+    private final LazyHttpServer lazyHttp;
     private final NodeHttp http;
     private final NodeTracing tracing;
 
@@ -124,7 +124,7 @@ public final class StoreServer implements AutoCloseable {
         forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
-        lazyHttp = new HttpBehind(routes.add(new HealthProbes(replica, health)));
+        lazyHttp = new LazyHttpServer(routes.add(new HealthProbes(replica, health)));
         grpc.enableHttp(lazyHttp.handover()).add(health.service());
         ServerReflectionServices.services().forEach(grpc::add);
         port = grpc.start();

@@ -32,7 +32,7 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RenewLockRequest;
 import dev.store.api.v1.SetAccessModeRequest;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestRights;
 import io.grpc.Channel;
@@ -87,7 +87,7 @@ class LeaseOwnersTest extends OneNode {
                 .build();
         long denialsBefore = observed();
 
-        assertThat(Calls.call(b, LeaseGrpc.getKeepAliveMethod(), request).join().getResultsList())
+        assertThat(AdapterCalls.call(b, LeaseGrpc.getKeepAliveMethod(), request).join().getResultsList())
                 .extracting(
                         LeaseKeepAliveResult::getLeaseId,
                         LeaseKeepAliveResult::getTtlMs,
@@ -229,7 +229,7 @@ class LeaseOwnersTest extends OneNode {
     private static long keepAlive(Channel by, long lease) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().addLeaseIds(lease).build();
-        return Calls.call(by, LeaseGrpc.getKeepAliveMethod(), request)
+        return AdapterCalls.call(by, LeaseGrpc.getKeepAliveMethod(), request)
                 .join()
                 .getResults(0)
                 .getTtlMs();
@@ -239,7 +239,7 @@ class LeaseOwnersTest extends OneNode {
         var request = dev.store.server.compat.etcd.v3.LeaseKeepAliveRequest.newBuilder()
                 .setID(lease)
                 .build();
-        return Calls.call(by, dev.store.server.compat.etcd.v3.LeaseGrpc.getLeaseKeepAliveMethod(), request)
+        return AdapterCalls.call(by, dev.store.server.compat.etcd.v3.LeaseGrpc.getLeaseKeepAliveMethod(), request)
                 .join()
                 .getTTL();
     }

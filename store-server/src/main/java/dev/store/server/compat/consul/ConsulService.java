@@ -19,11 +19,11 @@ import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.LocalLockState;
 import dev.store.server.compat.consul.session.SessionMonitor;
-import dev.store.server.core.http.Calls;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.PermissionChecks;
 import dev.store.server.core.http.RequestTimeouts;
-import dev.store.server.core.http.WholeAnswers;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -42,13 +42,13 @@ import org.slf4j.LoggerFactory;
  * The HTTP service for {@code /v1/}: dispatches each request to its route handler, and writes the response in Consul's
  * format.
  */
-final class ConsulService implements WholeAnswers {
+final class ConsulService implements NonStreamingService {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulService.class);
 
     private static final String PATH = "/v1/";
 
     private final ConsulBackend backend;
-    private final Calls store;
+    private final AdapterCalls store;
     private final ConsulRoutes routes;
     private final LocalLockState member;
     private final SessionMonitor monitor;
@@ -117,7 +117,7 @@ final class ConsulService implements WholeAnswers {
                     found.pathSuffix(),
                     params,
                     httpRequest.content(),
-                    store.from(context),
+                    store.clientAddress(context),
                     channel(context, params, calls),
                     backend,
                     member);
@@ -164,7 +164,7 @@ final class ConsulService implements WholeAnswers {
             context.updateRequest(httpRequest.withHeaders(
                     httpRequest.headers().toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
         }
-        return ClientInterceptors.intercept(store.by(context), new ContextInterceptor(calls));
+        return ClientInterceptors.intercept(store.channelFor(context), new ContextInterceptor(calls));
     }
 
     /** Starts each call in a gRPC context, so that cancelling the context cancels the call. */
@@ -192,7 +192,7 @@ final class ConsulService implements WholeAnswers {
                     .set("x-consul-lastcontact", "0");
         }
         response.headers().forEach(headers::set);
-        return LargeBodies.send(context, headers.build(), response.bytes());
+        return LargeHttpResponses.send(context, headers.build(), response.bytes());
     }
 
     private static HttpResponse error(ConsulException error, ServiceRequestContext context) {

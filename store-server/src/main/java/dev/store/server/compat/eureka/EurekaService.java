@@ -19,10 +19,10 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
-import dev.store.server.core.http.Calls;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.Utf8Targets;
-import dev.store.server.core.http.WholeAnswers;
 import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.Records;
 import java.util.Collection;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The HTTP service for {@code /eureka/}. As in Eureka, responses are XML unless the client accepts JSON. */
-final class EurekaService implements WholeAnswers {
+final class EurekaService implements NonStreamingService {
     static final String PATH = "/eureka/";
 
     private static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
@@ -43,14 +43,14 @@ final class EurekaService implements WholeAnswers {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final Calls store;
+    private final AdapterCalls store;
     private final Authorizer authorizer;
     private final Applications applications;
     private final EurekaWrites writes;
     private final ApplicationListCache allApplications;
     private final ApplicationListCache delta;
 
-    EurekaService(Calls store, Applications applications, RecentChanges changes, Authorizer authorizer, Records records) {
+    EurekaService(AdapterCalls store, Applications applications, RecentChanges changes, Authorizer authorizer, Records records) {
         this.authorizer = authorizer;
         this.store = store;
         this.applications = applications;
@@ -69,7 +69,7 @@ final class EurekaService implements WholeAnswers {
         try {
             EurekaRoute route = EurekaRoute.of(request.method(), context.path().substring(PATH.length()));
             response = route.isRead()
-                    ? LargeBodies.gather(context, () -> read(context, route, json))
+                    ? LargeHttpResponses.gather(context, () -> read(context, route, json))
                     : request.aggregate().thenCompose(body -> applyWrite(context, route, body.content(), json));
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
@@ -148,7 +148,7 @@ final class EurekaService implements WholeAnswers {
     }
 
     private CompletableFuture<Caller> requireRead(ServiceRequestContext context, NameRange names) {
-        return store.admit(context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
+        return store.authorize(context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
     }
 
     private CompletableFuture<HttpResponse> applyWrite(
@@ -158,9 +158,9 @@ final class EurekaService implements WholeAnswers {
                 AccessKind.ACCESS_KIND_SERVICES,
                 Applications.NAMESPACE,
                 NameRange.of(EurekaRegistration.service(route.name())));
-        return store.admit(context, any).thenCompose(caller -> {
+        return store.authorize(context, any).thenCompose(caller -> {
             EurekaWrites.WriteRequest write = new EurekaWrites.WriteRequest(
-                    store.by(context),
+                    store.channelFor(context),
                     route.name(),
                     route.id(),
                     context.queryParams(),
@@ -226,8 +226,8 @@ final class EurekaService implements WholeAnswers {
     }
 
     private static HttpResponse response(ServiceRequestContext context, HttpData bytes, boolean json) {
-        LargeBodies.need(context, bytes.length());
-        return LargeBodies.send(context, type(json), bytes);
+        LargeHttpResponses.need(context, bytes.length());
+        return LargeHttpResponses.send(context, type(json), bytes);
     }
 
     private static MediaType type(boolean json) {

@@ -14,7 +14,7 @@ import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.KnownInstance;
 import dev.store.server.core.records.KnownService;
@@ -150,7 +150,7 @@ final class EurekaWrites {
     private static CompletableFuture<?> heartbeat(WriteRequest write, EurekaInstance target) {
         HeartbeatRequest request =
                 HeartbeatRequest.newBuilder().addRefs(target.ref()).build();
-        return Calls.call(write.store, DiscoveryGrpc.getHeartbeatMethod(), request)
+        return AdapterCalls.call(write.store, DiscoveryGrpc.getHeartbeatMethod(), request)
                 .thenAccept(response -> {
                     if (response.getOutcomes(0) == HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN) {
                         throw EurekaException.notFound();
@@ -165,7 +165,7 @@ final class EurekaWrites {
                 DeregisterRequest request =
                         DeregisterRequest.newBuilder().setRef(target.ref()).build();
                 any = any.thenCombine(
-                        Calls.call(write.store, DiscoveryGrpc.getDeregisterMethod(), request)
+                        AdapterCalls.call(write.store, DiscoveryGrpc.getDeregisterMethod(), request)
                                 .thenApply(DeregisterResponse::getFound),
                         Boolean::logicalOr);
             }
@@ -244,7 +244,7 @@ final class EurekaWrites {
 
     /** Changes an instance of another interface, which keeps its own checks and lease. */
     private static CompletableFuture<?> update(WriteRequest write, EurekaInstance target, UpdateInstanceRequest.Builder change) {
-        return Calls.call(
+        return AdapterCalls.call(
                 write.store,
                 DiscoveryGrpc.getUpdateInstanceMethod(),
                 change.setRef(target.ref()).build());
@@ -270,7 +270,7 @@ final class EurekaWrites {
                 .filter(other -> !other.equals(ref))
                 .limit(MAX_REPLACED)
                 .forEach(request::addReplaces);
-        return Calls.call(write.store, DiscoveryGrpc.getRegisterMethod(), request.build());
+        return AdapterCalls.call(write.store, DiscoveryGrpc.getRegisterMethod(), request.build());
     }
 
     /** The revision of the instance that a registration continues: that with the same key, else the newest with the same id. */

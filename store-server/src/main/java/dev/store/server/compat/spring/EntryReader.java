@@ -11,7 +11,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import io.grpc.Channel;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ record EntryReader(Channel store, String namespace, ConfigInstance instance) {
                 .setGroup(group)
                 .setLimit(1)
                 .build();
-        return Calls.call(store, ConfigGrpc.getListMethod(), request)
+        return AdapterCalls.call(store, ConfigGrpc.getListMethod(), request)
                 .handle((response, failure) ->
                         failure == null ? response.getEntriesCount() > 0 : ifDenied(failure, true));
     }
@@ -119,7 +119,7 @@ record EntryReader(Channel store, String namespace, ConfigInstance instance) {
     }
 
     private CompletableFuture<ConfigEntry> get(ConfigGetRequest.Builder request) {
-        return Calls.call(store, ConfigGrpc.getGetMethod(), request.build()).handle((response, failure) -> {
+        return AdapterCalls.call(store, ConfigGrpc.getGetMethod(), request.build()).handle((response, failure) -> {
             if (failure == null) {
                 return response.getEntry();
             }

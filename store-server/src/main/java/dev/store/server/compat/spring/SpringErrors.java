@@ -42,8 +42,8 @@ final class SpringErrors {
     static HttpResponse response(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
         return cause instanceof RequestException refusal
-                ? HttpErrors.answer(
+                ? HttpErrors.response(
                         HttpStatus.valueOf(refusal.status), refusal.code, String.valueOf(cause.getMessage()))
-                : HttpErrors.answer(GrpcErrors.toGrpc(cause).getStatus());
+                : HttpErrors.response(GrpcErrors.toGrpc(cause).getStatus());
     }
 }

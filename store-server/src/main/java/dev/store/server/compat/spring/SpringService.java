@@ -9,18 +9,18 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.text.PrintableText;
 import dev.store.api.v1.ConfigInstance;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpErrors;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.Utf8Targets;
-import dev.store.server.core.http.WholeAnswers;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the Spring Cloud Config Server's HTTP API below {@code /spring/}. */
-final class SpringService implements WholeAnswers {
+final class SpringService implements NonStreamingService {
     static final String PATH = "/spring/";
 
     /** The header in which the Spring Cloud Config client sends a token. */
@@ -29,10 +29,10 @@ final class SpringService implements WholeAnswers {
     private static final List<MediaType> OFFERED =
             List.of(MediaType.JSON, SpringResponses.V2, MediaType.PLAIN_TEXT_UTF_8, MediaType.OCTET_STREAM);
 
-    private final Calls store;
+    private final AdapterCalls store;
     private final CloudPlatform platform;
 
-    SpringService(Calls store, CloudPlatform platform) {
+    SpringService(AdapterCalls store, CloudPlatform platform) {
         this.store = store;
         this.platform = platform;
     }
@@ -43,7 +43,7 @@ final class SpringService implements WholeAnswers {
             return HttpErrors.notAllowed(HttpMethod.GET);
         }
         if (!Utf8Targets.isValid(context)) {
-            return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Utf8Targets.ERROR);
+            return HttpErrors.response(Status.Code.INVALID_ARGUMENT, Utf8Targets.ERROR);
         }
         CompletableFuture<HttpResponse> response;
         try {
@@ -65,16 +65,16 @@ final class SpringService implements WholeAnswers {
                     http.withHeaders(headers.toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
         }
         EntryReader reader =
-                new EntryReader(store.by(context), headers.get("x-store-namespace", ""), instance(headers));
+                new EntryReader(store.channelFor(context), headers.get("x-store-namespace", ""), instance(headers));
         boolean resolve = request.form() == ConfigRequest.ResponseFormat.SOURCES || resolvePlaceholders(context);
         MediaType accepted = accepted(headers);
         return groups(reader, request)
                 .thenApply(groups -> new SpringResponses(request, groups, platform, accepted, resolve))
-                .thenCompose(responses -> LargeBodies.gather(context, () -> new SpringEntrySnapshot(
-                                reader, bytes -> LargeBodies.need(context, bytes), context.blockingTaskExecutor())
+                .thenCompose(responses -> LargeHttpResponses.gather(context, () -> new SpringEntrySnapshot(
+                                reader, bytes -> LargeHttpResponses.need(context, bytes), context.blockingTaskExecutor())
                         .compute(responses::compute)))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())
-                        .thenApply(done -> LargeBodies.send(context, response.type(), response.body())));
+                        .thenApply(done -> LargeHttpResponses.send(context, response.type(), response.body())));
     }
 
     private static CompletableFuture<List<String>> groups(EntryReader reader, ConfigRequest request) {

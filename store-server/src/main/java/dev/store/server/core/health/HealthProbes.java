@@ -6,8 +6,8 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import dev.store.raft.Replica;
-import dev.store.server.core.http.Calls;
-import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.Routes;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.function.Function;
  * Kubernetes' own servers. The response is {@code ok}, or the list of checks if one failed or {@code ?verbose} is
  * given. The probes are public, so they reveal no member names.
  */
-public final class HealthProbes implements Guest {
+public final class HealthProbes implements HttpAdapter {
     private final Replica replica;
     private final HealthMonitor health;
 
@@ -29,7 +29,7 @@ public final class HealthProbes implements Guest {
     }
 
     @Override
-    public void open(Routes routes, Calls store) {
+    public void open(Routes routes, AdapterCalls store) {
         routes.addPublic("/livez", probe("livez", ProbeState::liveness))
                 .addPublic("/startupz", probe("startupz", ProbeState::startup))
                 .addPublic("/readyz", probe("readyz", ProbeState::readiness));

@@ -16,20 +16,20 @@ public final class HttpErrors {
     private HttpErrors() {}
 
     /** The response for a failed gRPC call. */
-    public static HttpResponse answer(Status status) {
-        return answer(
+    public static HttpResponse response(Status status) {
+        return response(
                 status.getCode(),
                 Objects.requireNonNullElse(
                         status.getDescription(), status.getCode().name()));
     }
 
     /** The response for a gRPC code and a message. */
-    public static HttpResponse answer(Status.Code code, String message) {
-        return answer(HttpStatus.valueOf(statusOf(code)), code, message);
+    public static HttpResponse response(Status.Code code, String message) {
+        return response(HttpStatus.valueOf(statusOf(code)), code, message);
     }
 
     /** An error response with an HTTP status that is more specific than the gRPC code. */
-    public static HttpResponse answer(HttpStatus status, Status.Code code, String message) {
+    public static HttpResponse response(HttpStatus status, Status.Code code, String message) {
         String text = quoted(message);
         return HttpResponse.of(
                 status,
@@ -39,7 +39,7 @@ public final class HttpErrors {
 
     /** The response to a request with the wrong HTTP method. */
     public static HttpResponse notAllowed(HttpMethod expected) {
-        return answer(HttpStatus.METHOD_NOT_ALLOWED, Status.Code.UNIMPLEMENTED, "method (expected: " + expected + ")");
+        return response(HttpStatus.METHOD_NOT_ALLOWED, Status.Code.UNIMPLEMENTED, "method (expected: " + expected + ")");
     }
 
     /** Encodes a string as a JSON string literal. */

@@ -49,7 +49,7 @@ public final class HttpPort {
 
     private static final Duration IDLE = Duration.ofMinutes(2);
 
-    private final List<Guest> guests = new ArrayList<>();
+    private final List<HttpAdapter> adapters = new ArrayList<>();
     private final List<UnaryOperator<HttpService>> decorators = new ArrayList<>();
     private final GrpcPort grpc;
     private final BooleanSupplier ready;
@@ -74,8 +74,8 @@ public final class HttpPort {
     }
 
     /** Adds a protocol adapter. */
-    public HttpPort add(Guest guest) {
-        guests.add(guest);
+    public HttpPort add(HttpAdapter adapter) {
+        adapters.add(adapter);
         return this;
     }
 
@@ -101,11 +101,11 @@ public final class HttpPort {
 
     /**
      * Starts the server for connections that the client port and the default HTTP port {@linkplain HttpHandover hand over}.
-     * Requests from web pages are refused, see {@link NoWebPages}. Armeria cannot run without a listening socket, so it gets a
+     * Requests from web pages are refused, see {@link OriginFilter}. Armeria cannot run without a listening socket, so it gets a
      * random loopback port, on which every connection is closed before a byte is read.
      */
-    HttpServer startBehind() throws IOException {
-        ServerBuilder builder = Server.builder().decorator(NoWebPages::new).childChannelPipelineCustomizer(pipeline -> {
+    HttpServer startForHandover() throws IOException {
+        ServerBuilder builder = Server.builder().decorator(OriginFilter::new).childChannelPipelineCustomizer(pipeline -> {
             if (!HttpHandover.wasHandedOver(pipeline.channel())) {
                 var unused = pipeline.channel().close();
             }
@@ -114,11 +114,11 @@ public final class HttpPort {
     }
 
     private HttpServer start(ServerBuilder builder, InetSocketAddress listen) throws IOException {
-        Calls calls = new Calls(grpc);
-        PromptLoops accepting = new PromptLoops("store-http-accept");
+        AdapterCalls calls = new AdapterCalls(grpc);
+        FastShutdownEventLoops accepting = new FastShutdownEventLoops("store-http-accept");
         builder.port(listen, SessionProtocol.HTTP)
                 .bossGroupFactory(name -> accepting)
-                .workerGroup(new PromptLoops("store-http"), true)
+                .workerGroup(new FastShutdownEventLoops("store-http"), true)
                 .childChannelPipelineCustomizer(HttpPort::flushTogether)
                 .childChannelPipelineCustomizer(HttpPort::detectHttp1)
                 .absoluteUriTransformer(
@@ -127,20 +127,20 @@ public final class HttpPort {
                 .http1MaxHeaderSize(GrpcPort.MAX_HEADER_BYTES)
                 .http2MaxHeaderListSize(GrpcPort.MAX_HEADER_BYTES)
                 .blockingTaskExecutor(WRITING_THREADS)
-                .maxRequestLength(LongRequests.MOST_DROPPED_BYTES)
+                .maxRequestLength(RequestSizeLimit.MAX_DISCARDED_BYTES)
                 .http1MaxInitialLineLength(MAX_LINE_BYTES)
                 .maxNumConnections(MAX_CONNECTIONS)
                 .idleTimeout(IDLE)
-                .gracefulShutdownTimeout(Duration.ZERO, HttpServer.END)
+                .gracefulShutdownTimeout(Duration.ZERO, HttpServer.SHUTDOWN_TIMEOUT)
                 .disableServerHeader()
                 // Nothing reads Armeria's metrics, and an empty composite registry discards them. With a shared
                 // registry, a second server would log warnings.
                 .meterRegistry(new CompositeMeterRegistry());
         decorators.forEach(builder::decorator);
         builder.decorator(RequestMemory::new);
-        builder.decorator(service -> new LongRequests(service, MAX_REQUEST_BYTES));
+        builder.decorator(service -> new RequestSizeLimit(service, MAX_REQUEST_BYTES));
         Routes routes = new Routes(builder, calls).addPublic("/health", health());
-        guests.forEach(guest -> guest.open(routes, calls));
+        adapters.forEach(adapter -> adapter.open(routes, calls));
         routes.close();
         Server server = builder.build();
         try {

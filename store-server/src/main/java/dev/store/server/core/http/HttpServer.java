@@ -14,13 +14,13 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
     /** How long requests in flight may take to finish at shutdown. */
-    static final Duration END = Duration.ofSeconds(2);
+    static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
     private final Server server;
     private final Channel listener;
-    private final Calls calls;
+    private final AdapterCalls calls;
 
-    HttpServer(Server server, Channel listener, Calls calls) {
+    HttpServer(Server server, Channel listener, AdapterCalls calls) {
         this.server = server;
         this.listener = listener;
         this.calls = calls;
@@ -39,7 +39,7 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            server.stop().get(2 * END.toMillis(), TimeUnit.MILLISECONDS);
+            server.stop().get(2 * SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("the HTTP server did not shut down cleanly: {}", e.toString());
         } catch (InterruptedException e) {

@@ -16,7 +16,7 @@ import io.netty.util.AttributeKey;
 
 /**
  * Makes HTTP routes fail closed. A route may respond with success only after a permission was checked for the request,
- * by a call through {@link Calls}, or after it has declared the request public.
+ * by a call through {@link AdapterCalls}, or after it has declared the request public.
  */
 public final class PermissionChecks {
     private static final AttributeKey<Boolean> CHECKED = AttributeKey.valueOf(PermissionChecks.class, "checked");
@@ -45,8 +45,8 @@ public final class PermissionChecks {
     }
 
     /** Returns the response, but replaces a success with status 403 if no permission was checked. */
-    static HttpResponse requireCheck(Calls calls, ServiceRequestContext request, HttpResponse response) {
-        if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_OFF || request.hasAttr(CHECKED)) {
+    static HttpResponse requireCheck(AdapterCalls calls, ServiceRequestContext request, HttpResponse response) {
+        if (calls.authorizer().table().mode() == AccessMode.ACCESS_MODE_OFF || request.hasAttr(CHECKED)) {
             return response;
         }
         return response.mapHeaders(headers -> {
@@ -57,14 +57,14 @@ public final class PermissionChecks {
         });
     }
 
-    private static void deny(Calls calls, ServiceRequestContext request) {
+    private static void deny(AdapterCalls calls, ServiceRequestContext request) {
         StoreException denial = new StoreException(
                 ErrorCode.PERMISSION_DENIED,
                 "the request names nothing that a permission could be checked for (expected: a request that names its data)");
         calls.reportDenial(request, denial);
-        if (calls.gate().table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
+        if (calls.authorizer().table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
             throw HttpResponseException.of(
-                    HttpErrors.answer(GrpcErrors.toGrpc(denial).getStatus()));
+                    HttpErrors.response(GrpcErrors.toGrpc(denial).getStatus()));
         }
     }
 }

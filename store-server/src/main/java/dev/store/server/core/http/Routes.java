@@ -20,18 +20,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Routes {
     /** Equals the connection limit, which is also the most requests that HTTP/1 clients can have in flight. */
-    static final int MAX_UNDER_WAY = 10_000;
+    static final int MAX_IN_FLIGHT = 10_000;
 
     private final ServerBuilder server;
-    private final Calls calls;
-    private final BasicLogins logins;
+    private final AdapterCalls calls;
+    private final BasicAuthenticator logins;
     private final List<String> paths = new ArrayList<>();
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
 
-    Routes(ServerBuilder server, Calls calls) {
+    Routes(ServerBuilder server, AdapterCalls calls) {
         this.server = server;
         this.calls = calls;
-        logins = new BasicLogins(calls.gate(), calls);
+        logins = new BasicAuthenticator(calls.authorizer(), calls);
     }
 
     /** Adds a path that needs a cluster-wide permission. */
@@ -39,10 +39,10 @@ public final class Routes {
         RequiredPermission demand = RequiredPermission.of(kind, action);
         return add(
                 path,
-                (context, request) -> HttpResponse.of(calls.admit(context, demand)
+                (context, request) -> HttpResponse.of(calls.authorize(context, demand)
                         .handle((caller, failure) -> failure == null
                                 ? served(service, context, request)
-                                : HttpErrors.answer(GrpcErrors.toGrpc(failure).getStatus()))));
+                                : HttpErrors.response(GrpcErrors.toGrpc(failure).getStatus()))));
     }
 
     private static HttpResponse served(HttpService service, ServiceRequestContext context, HttpRequest request) {
@@ -61,7 +61,7 @@ public final class Routes {
         }));
     }
 
-    /** Adds a path that is authorized by the {@link Calls} it makes, see {@link PermissionChecks}. */
+    /** Adds a path that is authorized by the {@link AdapterCalls} it makes, see {@link PermissionChecks}. */
     public Routes add(String path, HttpService service) {
         server.service("exact:" + path, service.decorate(this::guard));
         paths.add(path);
@@ -75,7 +75,7 @@ public final class Routes {
      */
     public Routes addBelow(String prefix, String via, HttpService service) {
         server.service("prefix:" + prefix, service.decorate(this::guard).decorate((guarded, context, request) -> {
-            Calls.setInterface(context, via);
+            AdapterCalls.setInterface(context, via);
             return guarded.serve(context, request);
         }));
         paths.add(prefix + "…");
@@ -84,7 +84,7 @@ public final class Routes {
 
     /** Adds the 404 response for all other paths. Call it last. */
     void close() {
-        HttpService nowhere = (context, request) -> HttpErrors.answer(
+        HttpService nowhere = (context, request) -> HttpErrors.response(
                 Status.Code.NOT_FOUND,
                 "path: " + context.path() + " (expected: one of " + String.join(", ", paths) + ")");
         server.service("prefix:/", nowhere.decorate(this::guard));
@@ -94,20 +94,20 @@ public final class Routes {
             throws Exception {
         // Stop browsers from guessing the content type.
         context.mutateAdditionalResponseHeaders(headers -> headers.set("x-content-type-options", "nosniff"));
-        if (underWay.incrementAndGet() > MAX_UNDER_WAY) {
-            underWay.decrementAndGet();
-            return HttpErrors.answer(
+        if (inFlight.incrementAndGet() > MAX_IN_FLIGHT) {
+            inFlight.decrementAndGet();
+            return HttpErrors.response(
                     Status.Code.RESOURCE_EXHAUSTED,
-                    "calls in flight: more than " + MAX_UNDER_WAY + " (expected: at most " + MAX_UNDER_WAY + ")");
+                    "calls in flight: more than " + MAX_IN_FLIGHT + " (expected: at most " + MAX_IN_FLIGHT + ")");
         }
-        var unused = context.log().whenComplete().thenRun(underWay::decrementAndGet);
-        String credentials = BasicLogins.credentials(request);
+        var unused = context.log().whenComplete().thenRun(inFlight::decrementAndGet);
+        String credentials = BasicAuthenticator.credentials(request);
         if (credentials == null) {
             return PermissionChecks.requireCheck(calls, context, service.serve(context, request));
         }
         return HttpResponse.of(logins.logIn(context, request, credentials)
-                .handle((proven, failure) -> failure == null
-                        ? PermissionChecks.requireCheck(calls, context, served(service, context, proven))
-                        : HttpErrors.answer(GrpcErrors.toGrpc(failure).getStatus())));
+                .handle((authenticated, failure) -> failure == null
+                        ? PermissionChecks.requireCheck(calls, context, served(service, context, authenticated))
+                        : HttpErrors.response(GrpcErrors.toGrpc(failure).getStatus())));
     }
 }

@@ -10,8 +10,8 @@ import dev.store.raft.Replica;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.CallMetrics;
 import dev.store.server.core.grpc.NodeStatusReporter;
-import dev.store.server.core.http.Calls;
-import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.Routes;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves {@code /metrics} for Prometheus. The Prometheus library is not loaded before the first scrape. */
-public final class MetricsPage implements Guest {
+public final class MetricsPage implements HttpAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
     private static final MediaType TEXT = MediaType.parse("text/plain; version=0.0.4; charset=utf-8");
 
@@ -49,7 +49,7 @@ public final class MetricsPage implements Guest {
     }
 
     @Override
-    public void open(Routes routes, Calls store) {
+    public void open(Routes routes, AdapterCalls store) {
         routes.add(
                 "/metrics",
                 AccessKind.ACCESS_KIND_CLUSTER,

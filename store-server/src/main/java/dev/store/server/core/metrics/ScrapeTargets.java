@@ -18,10 +18,10 @@ import dev.store.api.v1.ListServicesResponse;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServiceSummary;
-import dev.store.server.core.http.Calls;
-import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.Routes;
 import io.grpc.Status;
 import java.time.Duration;
@@ -35,18 +35,18 @@ import java.util.concurrent.CompletableFuture;
  * Serves {@code /sd/prometheus}, the service instances as targets for Prometheus' {@code http_sd_configs}. Critical
  * instances are included unless the request excludes them, so that Prometheus can show them as down.
  */
-public final class ScrapeTargets implements Guest {
+public final class ScrapeTargets implements HttpAdapter {
     private static final String PATH = "/sd/prometheus";
     private static final Set<String> PARAMETERS = new TreeSet<>(Set.of("namespace", "service", "tag", "passing"));
     private static final int PAGE = 1_000;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @Override
-    public void open(Routes routes, Calls store) {
+    public void open(Routes routes, AdapterCalls store) {
         routes.add(PATH, (context, request) -> answer(context, request, store));
     }
 
-    private static HttpResponse answer(ServiceRequestContext context, HttpRequest request, Calls store) {
+    private static HttpResponse answer(ServiceRequestContext context, HttpRequest request, AdapterCalls store) {
         if (request.method() != HttpMethod.GET) {
             return HttpErrors.notAllowed(HttpMethod.GET);
         }
@@ -61,18 +61,18 @@ public final class ScrapeTargets implements Guest {
             return invalid("passing: " + passing + " (expected: true or false)");
         }
         // Call on behalf of the requester, so that its permissions apply.
-        DiscoveryBlockingStub services = DiscoveryGrpc.newBlockingStub(store.by(context));
-        return HttpResponse.of(LargeBodies.gather(
+        DiscoveryBlockingStub services = DiscoveryGrpc.newBlockingStub(store.channelFor(context));
+        return HttpResponse.of(LargeHttpResponses.gather(
                         context,
                         () -> CompletableFuture.supplyAsync(
                                 () -> answer(context, services.withDeadlineAfter(PATIENCE), !passing.equals("false")),
                                 context.blockingTaskExecutor()))
-                .exceptionally(failure -> HttpErrors.answer(
+                .exceptionally(failure -> HttpErrors.response(
                         GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
     }
 
     private static HttpResponse invalid(String message) {
-        return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, message);
+        return HttpErrors.response(Status.Code.INVALID_ARGUMENT, message);
     }
 
     private static HttpResponse answer(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
@@ -84,8 +84,8 @@ public final class ScrapeTargets implements Guest {
             groups.add(instances(services, namespace, service, wanted.getAll("tag")), passing);
         }
         HttpData json = HttpData.wrap(groups.json());
-        LargeBodies.need(context, json.length());
-        return LargeBodies.send(context, MediaType.JSON, json);
+        LargeHttpResponses.need(context, json.length());
+        return LargeHttpResponses.send(context, MediaType.JSON, json);
     }
 
     /** Reads page by page, because one response may not hold all instances. */

@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.server.core.http.JsonFault;
+import dev.store.server.core.http.JsonErrors;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -145,7 +145,7 @@ final class JsonContent {
 
     static Content.Malformed malformed(JsonProcessingException e) {
         JsonLocation at = e.getLocation();
-        String reason = JsonFault.reason(e);
+        String reason = JsonErrors.reason(e);
         return at == null
                 ? new Content.Malformed(reason, 0, 0)
                 : new Content.Malformed(reason, Math.max(0, at.getLineNr()), Math.max(0, at.getColumnNr()));

@@ -47,7 +47,7 @@ class EncryptedHttpPortTest {
     private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Records the client certificate of each call that an adapter makes. */
     private static final class Names implements ServerInterceptor {
@@ -66,8 +66,8 @@ class EncryptedHttpPortTest {
     }
 
     @Test
-    void onePortServesBothKindsAndGuestsCallInTheNameOfTheCertificate() throws Exception {
-        TestAuthority authority = new TestAuthority(folder, "ca");
+    void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate() throws Exception {
+        TestAuthority authority = new TestAuthority(directory, "ca");
         authority.write("n1", "CN=n1", List.of("n1.member.store"));
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
@@ -87,7 +87,7 @@ class EncryptedHttpPortTest {
                                 () -> true,
                                 tls)
                         .add((routes, store) -> routes.add("/ping", (context, request) -> {
-                            var unused = HealthGrpc.newFutureStub(store.by(context))
+                            var unused = HealthGrpc.newFutureStub(store.channelFor(context))
                                     .check(HealthCheckRequest.getDefaultInstance());
                             return HttpResponse.of("pong");
                         }))

@@ -38,7 +38,7 @@ class HttpPortTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final EventLoops loops = new EventLoops();
     private HttpPort routes;
-    private HttpBehind server;
+    private LazyHttpServer server;
     private HandoverPort port;
 
     @BeforeEach
@@ -54,8 +54,8 @@ class HttpPortTest {
                                 (context, request) -> HttpResponse.of(request.aggregate()
                                         .thenApply(whole ->
                                                 HttpResponse.of(whole.content().length() + " bytes"))))
-                        .add("/who", (context, request) -> HttpResponse.of(store.from(context) + ";")));
-        server = new HttpBehind(routes);
+                        .add("/who", (context, request) -> HttpResponse.of(store.clientAddress(context) + ";")));
+        server = new LazyHttpServer(routes);
         port = HandoverPort.open(ANY, null, server.handover(), loops.group());
     }
 
@@ -72,36 +72,36 @@ class HttpPortTest {
     }
 
     @Test
-    void aGuestGetsTheHeadersOfAll() throws Exception {
-        var answer = get("/ping");
+    void anAdapterGetsTheCommonHeaders() throws Exception {
+        var response = get("/ping");
 
-        assertThat(answer.body()).isEqualTo("pong");
-        assertThat(answer.headers().firstValue("x-content-type-options")).hasValue("nosniff");
+        assertThat(response.body()).isEqualTo("pong");
+        assertThat(response.headers().firstValue("x-content-type-options")).hasValue("nosniff");
     }
 
     @Test
     void aNodeThatIsNotReadySaysSo() throws Exception {
-        var answer = get("/health");
+        var response = get("/health");
 
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).isEqualTo("{\"health\":\"false\"}");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).isEqualTo("{\"health\":\"false\"}");
     }
 
     @Test
-    void aPathWithoutARouteIsAnsweredWithThoseThereAre() throws Exception {
-        var answer = get("/pong");
+    void anUnknownPathListsTheRoutes() throws Exception {
+        var response = get("/pong");
 
-        assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).contains("path: /pong (expected: one of /health, /ping, /length, /who)");
-        assertThat(answer.headers().firstValue("x-content-type-options")).hasValue("nosniff");
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body()).contains("path: /pong (expected: one of /health, /ping, /length, /who)");
+        assertThat(response.headers().firstValue("x-content-type-options")).hasValue("nosniff");
     }
 
     @Test
-    void pagesOfOthersAreNotAnsweredWhereNobodyAskedForThePort() throws Exception {
-        var answer = get("/ping", "Origin", "https://shop.example");
+    void webPagesAreRejectedOnDefaultPorts() throws Exception {
+        var response = get("/ping", "Origin", "https://shop.example");
 
-        assertThat(answer.statusCode()).isEqualTo(403);
-        assertThat(answer.body()).contains("https://shop.example").doesNotContain("pong");
+        assertThat(response.statusCode()).isEqualTo(403);
+        assertThat(response.body()).contains("https://shop.example").doesNotContain("pong");
     }
 
     /** Sends the whole request before it reads, as most clients do. */
@@ -133,7 +133,7 @@ class HttpPortTest {
 
     @Test
     void theSocketThatArmeriaNeedsServesNoRequest() throws IOException {
-        try (HttpServer behind = routes.startBehind();
+        try (HttpServer behind = routes.startForHandover();
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), behind.port())) {
             assertThat(((InetSocketAddress) behind.listener().localAddress()).getAddress())
                     .matches(InetAddress::isLoopbackAddress);
@@ -142,7 +142,7 @@ class HttpPortTest {
     }
 
     @Test
-    void whoComesWhenTheServerHasEndedIsSentAway() throws Exception {
+    void aConnectionAfterShutdownIsClosed() throws Exception {
         assertThat(get("/ping").body()).isEqualTo("pong");
         server.close();
 
@@ -178,7 +178,7 @@ class HttpPortTest {
     }
 
     @Test
-    void whoSendsTooMuchWithoutSayingHowMuchIsToldSoToo() throws Exception {
+    void anOversizedChunkedRequestGets413() throws Exception {
         int bytes = (4 << 20) + 1;
         byte[] chunk = (Integer.toHexString(bytes) + "\r\n" + "x".repeat(bytes)).getBytes(StandardCharsets.US_ASCII);
 
@@ -186,7 +186,7 @@ class HttpPortTest {
     }
 
     @Test
-    void whoSendsTooMuchIsToldSo() throws Exception {
+    void anOversizedRequestGets413() throws Exception {
         byte[] body = new byte[20 << 20];
 
         for (String path : List.of("/ping", "/pong")) {

@@ -37,20 +37,20 @@ class HttpProtocolTest {
     private static final String CLOSE = "Connection: close\r\n";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static SSLContext tls;
 
     @BeforeAll
     static void start() throws Exception {
-        TestAuthority authority = new TestAuthority(folder, "ca");
+        TestAuthority authority = new TestAuthority(directory, "ca");
         authority.write("n1", "CN=n1", List.of("n1.member.store"));
         tls = SSLContext.getInstance("TLSv1.3");
         tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);
         Map<String, String> settings = new HashMap<>(authority.settings("n1", "accept"));
         settings.put("http.listen", "127.0.0.1:0");
-        cluster = TestCluster.start(folder.resolve("data"), 1, settings);
+        cluster = TestCluster.start(directory.resolve("data"), 1, settings);
     }
 
     @AfterAll
@@ -96,11 +96,11 @@ class HttpProtocolTest {
     @ParameterizedTest
     @MethodSource("ports")
     void anHttp10ClientGetsAStreamWithoutChunks(int port) throws IOException {
-        String answer = exchange(
+        String response = exchange(
                 port,
                 "POST /v3/lease/keepalive HTTP/1.0\r\nConnection: keep-alive\r\nContent-Length: 8\r\n\r\n{\"ID\":1}");
 
-        assertThat(answer)
+        assertThat(response)
                 .contains("connection: close", "\r\n\r\n{\"result\":")
                 .doesNotContain("transfer-encoding")
                 .endsWith("}\n");

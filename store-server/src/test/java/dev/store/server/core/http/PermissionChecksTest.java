@@ -27,14 +27,14 @@ class PermissionChecksTest extends OneNode {
     @Test
     void aRouteThatChecksNothingIsDenied() throws Exception {
         TestRights.enforce(node());
-        Authorizer gate = Authorizer.of(node().server().replica());
+        Authorizer authorizer = Authorizer.of(node().server().replica());
         List<String> denials = new CopyOnWriteArrayList<>();
-        gate.add((caller, method, reason, enforced) -> denials.add(caller.principal() + " " + method));
+        authorizer.add((caller, method, reason, enforced) -> denials.add(caller.principal() + " " + method));
         Duration keepalive = Duration.ofSeconds(30);
         ClientSettings settings = new ClientSettings(ANY, ANY, 10, 10, keepalive, keepalive, keepalive);
 
         try (EventLoops loops = new EventLoops();
-                HttpServer server = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, gate), () -> true)
+                HttpServer server = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, authorizer), () -> true)
                         .add((routes, store) -> routes.add("/forgotten", (context, request) -> HttpResponse.of("data"))
                                 .addPublic("/public", (context, request) -> HttpResponse.of("data")))
                         .start(ANY)) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.core.http.HttpBehind;
 import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.HttpSettings;
@@ -34,7 +34,7 @@ class NodeHttpTest {
                     1 << 20,
                     Authorizer.open()),
             () -> true);
-    private final HttpBehind behind = new HttpBehind(port);
+    private final LazyHttpServer behind = new LazyHttpServer(port);
     private final NodeHttp http = new NodeHttp(null, behind.handover(), loops.group());
 
     @AfterEach

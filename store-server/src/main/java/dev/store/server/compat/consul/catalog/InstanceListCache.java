@@ -5,7 +5,7 @@ import dev.store.server.compat.consul.protocol.ConsulResponse;
 import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ServiceReads;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ final class InstanceListCache {
                 if (now.index() != written.change || !isCacheable(request, cacheKey.service)) {
                     return query.execute(read, known);
                 }
-                LargeBodies.need(request.context(), written.json.length());
+                LargeHttpResponses.need(request.context(), written.json.length());
                 return ConsulResponse.serializedJson(written.json).withIndex(now.index(known)).completed();
             });
         };

@@ -13,7 +13,7 @@ import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.KvEntry;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.request.ConsulRequest;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ final class KvEntries {
                 .setKeys(keys)
                 .setKeysOnly(keysOnly)
                 // The first page is small, because a large response must first reserve memory from LargeBodies.
-                .setMaxBytes(LargeBodies.BYTES)
+                .setMaxBytes(LargeHttpResponses.BYTES)
                 .build();
         return new KvEntries().page(request, read, range);
     }
@@ -64,7 +64,7 @@ final class KvEntries {
             response.getResult()
                     .getResultsList()
                     .forEach(part -> part.getRange().getEntriesList().forEach(entries::add));
-            LargeBodies.need(request.context(), entries.estimatedBytes());
+            LargeHttpResponses.need(request.context(), entries.estimatedBytes());
             return entries;
         });
     }
@@ -80,11 +80,11 @@ final class KvEntries {
             revision = Math.max(result.getRevision(), response.getHeader().getRevision());
             result.getEntriesList().forEach(this::add);
             if (result.getContinuation().isEmpty()) {
-                LargeBodies.need(request.context(), estimatedBytes());
+                LargeHttpResponses.need(request.context(), estimatedBytes());
                 return CompletableFuture.completedFuture(this);
             }
             if (range.getMaxBytes() < PAGE_BYTES) {
-                LargeBodies.need(request.context(), LargeBodies.BYTES);
+                LargeHttpResponses.need(request.context(), LargeHttpResponses.BYTES);
                 // Start again, because a continuation token is valid only for one page size.
                 return new KvEntries()
                         .page(

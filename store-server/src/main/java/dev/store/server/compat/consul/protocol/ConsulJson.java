@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.linecorp.armeria.common.HttpData;
-import dev.store.server.core.http.JsonFault;
+import dev.store.server.core.http.JsonErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -96,7 +96,7 @@ public final class ConsulJson {
             JsonNode read = MAPPER.readTree(body.array());
             return read.isNull() ? MissingNode.getInstance() : read;
         } catch (JsonProcessingException e) {
-            throw ConsulException.badRequest("Request decode failed: " + JsonFault.reason(e));
+            throw ConsulException.badRequest("Request decode failed: " + JsonErrors.reason(e));
         } catch (IOException e) {
             throw ConsulException.badRequest("Request decode failed");
         }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +80,7 @@ public record ConsulResponse(
         }
         Supplier<ConsulResponse> serialized =
                 () -> new ConsulResponse(status, null, HttpData.wrap(ConsulJson.write(tree.get(), pretty)), type, 0, index, headers);
-        return estimatedBytes < LargeBodies.BYTES
+        return estimatedBytes < LargeHttpResponses.BYTES
                 ? serialized.get().completed()
                 : CompletableFuture.supplyAsync(serialized, request.blockingTaskExecutor());
     }

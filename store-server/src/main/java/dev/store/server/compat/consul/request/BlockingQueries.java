@@ -3,7 +3,7 @@ package dev.store.server.compat.consul.request;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.server.compat.consul.protocol.ConsulResponse;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,7 @@ public final class BlockingQueries {
     @FunctionalInterface
     public interface Query {
         /**
-         * Computes the response, or signals that it {@linkplain LargeBodies#need needs} to reserve memory first.
+         * Computes the response, or signals that it {@linkplain LargeHttpResponses#need needs} to reserve memory first.
          *
          * @param minIndex the client's index, or the revision of the change that woke the query. The response's index is
          *     not lower, unless the cluster has not reached that revision
@@ -45,7 +45,7 @@ public final class BlockingQueries {
         long index = request.params().index();
         Duration given = request.params().duration("wait");
         if (index == 0) {
-            return LargeBodies.gather(request.context(), () -> query.execute(read, 0));
+            return LargeHttpResponses.gather(request.context(), () -> query.execute(read, 0));
         }
         Duration wait = given == null || given.isZero() ? DEFAULT_WAIT : given.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : given;
         CompletableFuture<Long> changed = new CompletableFuture<>();
@@ -60,7 +60,7 @@ public final class BlockingQueries {
                             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                             .setAtLeastRevision(revision)
                             .build();
-            return LargeBodies.gather(request.context(), () -> query.execute(after, Math.max(index, revision)));
+            return LargeHttpResponses.gather(request.context(), () -> query.execute(after, Math.max(index, revision)));
         });
     }
 }

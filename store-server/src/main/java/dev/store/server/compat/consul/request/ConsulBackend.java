@@ -26,7 +26,7 @@ import dev.store.raft.lease.LeaseState;
 import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.core.auth.VisibleLeases;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.KnownInstance;
@@ -62,20 +62,20 @@ public final class ConsulBackend {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
-    private final Calls calls;
+    private final AdapterCalls calls;
     private final Core core;
     private final KnownServices services;
     private final NewestLevel level;
     private final DeregisteredIds deregistered = new DeregisteredIds();
 
-    public ConsulBackend(Calls calls, Core core, KnownServices services) {
+    public ConsulBackend(AdapterCalls calls, Core core, KnownServices services) {
         this.calls = calls;
         this.core = core;
         this.services = services;
         this.level = new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
     }
 
-    public Calls calls() {
+    public AdapterCalls calls() {
         return calls;
     }
 
@@ -130,7 +130,7 @@ public final class ConsulBackend {
     }
 
     private CompletableFuture<ConsulPermissions> authorize(ConsulRequest request, BiConsumer<PermissionSet, Caller> check) {
-        return permissions(request, calls.admit(request.context(), check));
+        return permissions(request, calls.authorize(request.context(), check));
     }
 
     private CompletableFuture<ConsulPermissions> permissions(ConsulRequest request, CompletableFuture<Caller> sender) {

@@ -10,7 +10,7 @@ import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
 import dev.store.server.compat.consul.protocol.PercentDecoder;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -114,7 +114,7 @@ public record ConsulRequest(
 
     /** Makes a unary call with a deadline. */
     public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-        return Calls.call(
+        return AdapterCalls.call(
                 store.newCall(method, options().withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)),
                 request);
     }
@@ -124,7 +124,7 @@ public record ConsulRequest(
      * of a resolve.
      */
     <Q, A> CompletableFuture<A> callWithoutDeadline(MethodDescriptor<Q, A> method, Q request) {
-        return Calls.call(store.newCall(method, options()), request);
+        return AdapterCalls.call(store.newCall(method, options()), request);
     }
 
     /** Makes a server-streaming call, and completes after the last response. */

@@ -11,7 +11,7 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.compat.consul.model.ConsulInstanceJson;
 import dev.store.server.compat.consul.model.ServiceDefinitionTranslator;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.PermissionChecks;
 import dev.store.server.core.records.KnownService;
 import io.grpc.ClientCall;
@@ -84,7 +84,7 @@ public final class ServiceReads {
 
     /** All instances of the service with exactly this name, whatever their status. */
     public static CompletableFuture<Result> exactly(ConsulRequest request, String service) {
-        return LargeBodies.gather(request.context(), () -> resolve(request, request.readOptions(), service));
+        return LargeHttpResponses.gather(request.context(), () -> resolve(request, request.readOptions(), service));
     }
 
     /** For a {@link BlockingQueries.Query}: the instances of the services with this name in any letter case that the caller may read. */
@@ -103,7 +103,7 @@ public final class ServiceReads {
                                         .toList(),
                                 state -> true);
                 all = service.equalsIgnoreCase(ConsulBackend.MEMBERS) ? withMembers(request, all) : all;
-                LargeBodies.need(request.context(), all.estimatedBytes());
+                LargeHttpResponses.need(request.context(), all.estimatedBytes());
                 return all;
             });
         });
@@ -131,7 +131,7 @@ public final class ServiceReads {
                 .setEvery(true)
                 .build();
         return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest).thenApply(response -> {
-            LargeBodies.need(request.context(), estimatedBytes(response.getInstancesList()));
+            LargeHttpResponses.need(request.context(), estimatedBytes(response.getInstancesList()));
             return new Result(
                     response.getInstancesList(),
                     List.of(),
@@ -174,13 +174,13 @@ public final class ServiceReads {
         ConsulBackend backend = request.backend();
         String namespace = permissions.namespace();
         return backend.awaitFresh(request, read)
-                .thenCompose(revision -> LargeBodies.gather(
+                .thenCompose(revision -> LargeHttpResponses.gather(
                         request.context(),
                         () -> CompletableFuture.completedFuture(revision).thenApply(reached -> {
                             Result services = backend.find(
                                     namespace, reached, backend.services().names(namespace), wanted);
                             Result found = whole ? withMembers(request, services) : services;
-                            LargeBodies.need(request.context(), found.estimatedBytes());
+                            LargeHttpResponses.need(request.context(), found.estimatedBytes());
                             return found;
                         })));
     }

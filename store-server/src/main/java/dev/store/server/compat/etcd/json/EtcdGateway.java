@@ -21,9 +21,9 @@ import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.RequestOp;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.WatchGrpc;
-import dev.store.server.core.http.Calls;
+import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpErrors;
-import dev.store.server.core.http.LargeBodies;
+import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.RequestTimeouts;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -56,9 +56,9 @@ final class EtcdGateway implements HttpService {
             ElectionGrpc.getCampaignMethod().getFullMethodName(),
             ElectionGrpc.getObserveMethod().getFullMethodName());
 
-    private final Calls store;
+    private final AdapterCalls store;
 
-    EtcdGateway(Calls store) {
+    EtcdGateway(AdapterCalls store) {
         this.store = store;
     }
 
@@ -66,7 +66,7 @@ final class EtcdGateway implements HttpService {
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
         MethodDescriptor<Message, Message> method = EtcdPaths.method(context.path());
         if (method == null) {
-            return HttpErrors.answer(
+            return HttpErrors.response(
                     Status.Code.NOT_FOUND,
                     "path: " + context.path() + " (expected: a path of etcd's JSON gateway, /v3/…)");
         }
@@ -87,17 +87,17 @@ final class EtcdGateway implements HttpService {
             requests = JsonMessages.parse(
                     (PrototypeMarshaller<Message>) method.getRequestMarshaller(), request.contentUtf8());
         } catch (IllegalArgumentException e) {
-            return HttpErrors.answer(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
+            return HttpErrors.response(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
         }
         if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
-            return unaryResponse(LargeBodies.inTurn(context, () -> Calls.call(newCall(context, method), requests.get(0))
+            return unaryResponse(LargeHttpResponses.withPermit(context, () -> AdapterCalls.call(newCall(context, method), requests.get(0))
                     .thenCompose(response -> written(context, response))));
         }
         ClientCall<Message, Message> call = newCall(context, method);
         HttpResponse response =
                 switch (method.getType()) {
                     case UNARY ->
-                        unaryResponse(Calls.call(call, requests.get(0)).thenCompose(reply -> written(context, reply)));
+                        unaryResponse(AdapterCalls.call(call, requests.get(0)).thenCompose(reply -> written(context, reply)));
                     default -> stream(method, call, requests);
                 };
         // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.
@@ -136,13 +136,13 @@ final class EtcdGateway implements HttpService {
     /** Delivers responses on the event loop, so that serializing them does not block the threads that produce them. */
     private ClientCall<Message, Message> newCall(
             ServiceRequestContext context, MethodDescriptor<Message, Message> method) {
-        return store.by(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
+        return store.channelFor(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
     }
 
     private static HttpResponse unaryResponse(CompletableFuture<HttpResponse> response) {
         return HttpResponse.of(response.exceptionally(failure -> {
             Status status = GrpcErrors.toGrpc(failure).getStatus();
-            return HttpErrors.answer(httpStatus(status.getCode()), status.getCode(), text(status));
+            return HttpErrors.response(httpStatus(status.getCode()), status.getCode(), text(status));
         }));
     }
 
@@ -156,7 +156,7 @@ final class EtcdGateway implements HttpService {
     private static HttpResponse write(ServiceRequestContext context, Message message) {
         List<HttpData> parts = JsonMessages.encode(message);
         int bytes = parts.stream().mapToInt(HttpData::length).sum();
-        LargeBodies.hold(context, bytes);
+        LargeHttpResponses.hold(context, bytes);
         HttpResponseWriter out = HttpResponse.streaming();
         // Fails if the client has disconnected.
         boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)

@@ -5,13 +5,13 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import dev.store.server.core.http.Calls;
-import dev.store.server.core.http.Guest;
+import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.Routes;
 
 /** The routes of etcd's JSON gateway. */
-public final class EtcdJson implements Guest {
+public final class EtcdJson implements HttpAdapter {
     /** JSON is one more encoding of the same interface as etcd over gRPC. */
     private static final String INTERFACE = "etcd";
 
@@ -33,7 +33,7 @@ public final class EtcdJson implements Guest {
     }
 
     @Override
-    public void open(Routes routes, Calls store) {
+    public void open(Routes routes, AdapterCalls store) {
         routes.addPublic(
                         "/version",
                         (context, request) -> request.method() == HttpMethod.GET

@@ -8,7 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import com.linecorp.armeria.common.HttpData;
-import dev.store.server.core.http.JsonFault;
+import dev.store.server.core.http.JsonErrors;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -115,7 +115,7 @@ final class JsonMessages {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("body: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("body: " + JsonFault.reason(e) + " (expected: JSON)", e);
+            throw new IllegalArgumentException("body: " + JsonErrors.reason(e) + " (expected: JSON)", e);
         } catch (RuntimeException e) {
             // The iterator wraps parse errors in unchecked exceptions.
             throw new IllegalArgumentException("body: " + cause(e) + " (expected: JSON)", e);
@@ -126,6 +126,6 @@ final class JsonMessages {
     }
 
     private static String cause(RuntimeException e) {
-        return e.getCause() instanceof JsonProcessingException json ? JsonFault.reason(json) : e.toString();
+        return e.getCause() instanceof JsonProcessingException json ? JsonErrors.reason(json) : e.toString();
     }
 }

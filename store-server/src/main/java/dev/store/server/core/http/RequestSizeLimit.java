@@ -16,23 +16,23 @@ import org.reactivestreams.Subscription;
  * Rejects oversized requests with status 413. Most clients read the response only after they have sent the whole
  * request, and would miss it if the connection closed earlier. The body is therefore read and discarded.
  */
-final class LongRequests extends SimpleDecoratingHttpService {
+final class RequestSizeLimit extends SimpleDecoratingHttpService {
     /** The server must close the connection of a client that sends more than this. */
-    static final long MOST_DROPPED_BYTES = 64L << 20;
+    static final long MAX_DISCARDED_BYTES = 64L << 20;
 
-    private final long mostBytes;
+    private final long maxBytes;
 
-    LongRequests(HttpService guarded, long mostBytes) {
+    RequestSizeLimit(HttpService guarded, long maxBytes) {
         super(guarded);
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) throws Exception {
         long length = request.headers().contentLength();
-        if (length <= mostBytes) {
+        if (length <= maxBytes) {
             // Also limits requests without a Content-Length.
-            context.setMaxRequestLength(mostBytes);
+            context.setMaxRequestLength(maxBytes);
             return unwrap().serve(context, request);
         }
         request.subscribe(new Dropping());
@@ -40,7 +40,7 @@ final class LongRequests extends SimpleDecoratingHttpService {
                 .thenApply(done -> HttpResponse.of(
                         HttpStatus.REQUEST_ENTITY_TOO_LARGE,
                         MediaType.PLAIN_TEXT_UTF_8,
-                        "request: " + length + " bytes (expected: at most " + mostBytes + ")")));
+                        "request: " + length + " bytes (expected: at most " + maxBytes + ")")));
     }
 
     private static final class Dropping implements Subscriber<HttpObject> {

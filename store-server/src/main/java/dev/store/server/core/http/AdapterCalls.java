@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** Calls the node's gRPC services through a {@link LocalChannel}, on behalf of the sender of an HTTP request. */
-public final class Calls implements AutoCloseable {
+public final class AdapterCalls implements AutoCloseable {
     /** The interface name of HTTP requests that belong to no protocol adapter. */
     private static final String HTTP = "http";
 
@@ -36,15 +36,15 @@ public final class Calls implements AutoCloseable {
     private static final int LIMIT_SECONDS = 10;
 
     private final LocalChannel channel;
-    private final Authorizer gate;
+    private final Authorizer authorizer;
 
-    Calls(GrpcPort grpc) throws IOException {
-        gate = grpc.authorizer();
+    AdapterCalls(GrpcPort grpc) throws IOException {
+        authorizer = grpc.authorizer();
         channel = new LocalChannel(grpc);
     }
 
     /** Returns a channel whose calls are authenticated as the sender of the request. */
-    public Channel by(ServiceRequestContext request) {
+    public Channel channelFor(ServiceRequestContext request) {
         return ClientInterceptors.intercept(channel.as(client(request)), PermissionChecks.markOnCall(request));
     }
 
@@ -57,16 +57,16 @@ public final class Calls implements AutoCloseable {
 
     /** Makes a unary call that the caller has created with its own options, and has not started. */
     public static <Q, A> CompletableFuture<A> call(ClientCall<Q, A> call, Q message) {
-        CompletableFuture<A> answer = new CompletableFuture<>();
+        CompletableFuture<A> response = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(call, message, new StreamObserver<A>() {
             @Override
             public void onNext(A value) {
-                answer.complete(value);
+                response.complete(value);
             }
 
             @Override
             public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
             }
 
             @Override
@@ -74,7 +74,7 @@ public final class Calls implements AutoCloseable {
                 // The future was completed in onNext.
             }
         });
-        return answer;
+        return response;
     }
 
     /** Exchanges a password for a token, on behalf of the sender of a request. */
@@ -83,40 +83,40 @@ public final class Calls implements AutoCloseable {
     }
 
     /** The authorizer of the calls. */
-    Authorizer gate() {
-        return gate;
+    Authorizer authorizer() {
+        return authorizer;
     }
 
     /** The IP address that a request came from. */
-    public String from(ServiceRequestContext request) {
-        return Origin.of(request).address();
+    public String clientAddress(ServiceRequestContext request) {
+        return HttpClientInfo.of(request).address();
     }
 
     /**
      * Checks a permission for an operation that makes no gRPC call. Completes with the caller, or fails with the
      * denial.
      */
-    public CompletableFuture<Caller> admit(ServiceRequestContext request, RequiredPermission demand) {
-        return admit(request, (rights, caller) -> rights.require(demand));
+    public CompletableFuture<Caller> authorize(ServiceRequestContext request, RequiredPermission demand) {
+        return authorize(request, (permissions, caller) -> permissions.require(demand));
     }
 
     /**
      * Like the other overload, with an arbitrary check of the caller's permissions. The check throws to deny the
      * request.
      */
-    public CompletableFuture<Caller> admit(ServiceRequestContext request, BiConsumer<PermissionSet, Caller> check) {
+    public CompletableFuture<Caller> authorize(ServiceRequestContext request, BiConsumer<PermissionSet, Caller> check) {
         PermissionChecks.markChecked(request);
         return authenticate(request, check);
     }
 
     /** Completes with the sender of a request. No permission is checked, so the route must still make an authorized call. */
     public CompletableFuture<Caller> identify(ServiceRequestContext request) {
-        return authenticate(request, (rights, caller) -> {});
+        return authenticate(request, (permissions, caller) -> {});
     }
 
     /** Reports the denial of a request, with its sender and interface. */
     void reportDenial(ServiceRequestContext request, StoreException denial) {
-        var unused = authenticate(request, (rights, caller) -> {
+        var unused = authenticate(request, (permissions, caller) -> {
             throw denial;
         });
     }
@@ -140,7 +140,7 @@ public final class Calls implements AutoCloseable {
     }
 
     private static LocalChannel.Client client(ServiceRequestContext request) {
-        Origin origin = Origin.of(request);
+        HttpClientInfo origin = HttpClientInfo.of(request);
         RequestHeaders headers = request.request().headers();
         return new LocalChannel.Client(
                 new LocalChannel.Peer(origin.address(), origin.certificateName(), origin.encrypted()),

@@ -25,27 +25,27 @@ import java.util.function.Supplier;
  * that phase. Afterwards the response counts against the {@link ResponseMemory} until the client has read it. A request
  * holds no data while it waits: its partial result is dropped, and built again once it has a permit.
  */
-public final class LargeBodies {
+public final class LargeHttpResponses {
     /** Responses of at least this size are large. */
     public static final int BYTES = 64 << 10;
 
     /** Shorter than the 10 s after which Armeria sends its own timeout response. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     /**
      * One permit per 512 MiB of heap, because building the largest response takes about half of that. All nodes in a
      * process share the permits.
      */
-    private static final Turns TURNS =
-            new Turns((int) Math.max(1, Runtime.getRuntime().maxMemory() / (512L << 20)));
+    private static final AsyncSemaphore PERMITS =
+            new AsyncSemaphore((int) Math.max(1, Runtime.getRuntime().maxMemory() / (512L << 20)));
 
-    private LargeBodies() {}
+    private LargeHttpResponses() {}
 
     /** Aborts building a response for a request that has no permit. */
-    private static final class NotNow extends RuntimeException {
+    private static final class NoPermitException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        NotNow() {
+        NoPermitException() {
             super("no permit", null, false, false);
         }
     }
@@ -56,8 +56,8 @@ public final class LargeBodies {
      */
     public static <T> CompletableFuture<T> gather(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
         return read.get()
-                .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof NotNow
-                        ? inTurn(request, read)
+                .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof NoPermitException
+                        ? withPermit(request, read)
                         : failed(request, failure));
     }
 
@@ -65,15 +65,15 @@ public final class LargeBodies {
      * Waits for a permit, then builds a response. Use it when the data arrives in one piece whose size is not known in
      * advance.
      */
-    public static <T> CompletableFuture<T> inTurn(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
-        return turn(request)
+    public static <T> CompletableFuture<T> withPermit(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
+        return permit(request)
                 .thenComposeAsync(come -> read.get(), request.eventLoop())
                 .exceptionallyCompose(failure -> failed(request, failure));
     }
 
     /** Releases the permit now, without waiting until the client has read the error. */
     private static <T> CompletableFuture<T> failed(ServiceRequestContext request, Throwable failure) {
-        TURNS.leave(request);
+        PERMITS.release(request);
         return CompletableFuture.failedFuture(failure);
     }
 
@@ -82,21 +82,21 @@ public final class LargeBodies {
      * throws must propagate to that method.
      */
     public static void need(ServiceRequestContext request, long bytes) {
-        if (bytes < BYTES || TURNS.isHeldBy(request)) {
+        if (bytes < BYTES || PERMITS.isHeldBy(request)) {
             return;
         }
-        if (!ResponseMemory.ofProcess().hasRoom() || !TURNS.take(request)) {
-            throw new NotNow();
+        if (!ResponseMemory.ofProcess().hasRoom() || !PERMITS.tryAcquire(request)) {
+            throw new NoPermitException();
         }
-        leaveInTheEnd(request);
+        releaseOnCompletion(request);
     }
 
-    private static CompletableFuture<Void> turn(ServiceRequestContext request) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        CompletableFuture<Void> turn = TURNS.await(request);
-        leaveInTheEnd(request);
-        return turn.copy()
-                .orTimeout(PATIENCE.toNanos(), TimeUnit.NANOSECONDS)
+    private static CompletableFuture<Void> permit(ServiceRequestContext request) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        CompletableFuture<Void> permit = PERMITS.acquire(request);
+        releaseOnCompletion(request);
+        return permit.copy()
+                .orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(failure instanceof TimeoutException ? tooMany() : failure))
                 .thenCompose(come -> ResponseMemory.ofProcess().awaitRoom(Duration.ofNanos(end - System.nanoTime())));
@@ -105,12 +105,12 @@ public final class LargeBodies {
     private static StoreException tooMany() {
         return new StoreException(
                 ErrorCode.OVERLOADED,
-                "large responses: waited for other requests for " + PATIENCE.toSeconds()
+                "large responses: waited for other requests for " + TIMEOUT.toSeconds()
                         + " s (expected: fewer concurrent large requests; retry, or request less data at a time)");
     }
 
-    private static void leaveInTheEnd(ServiceRequestContext request) {
-        var unused = request.log().whenComplete().thenRun(() -> TURNS.leave(request));
+    private static void releaseOnCompletion(ServiceRequestContext request) {
+        var unused = request.log().whenComplete().thenRun(() -> PERMITS.release(request));
     }
 
     /** Builds a response with status 200, see {@link #send(ServiceRequestContext, ResponseHeaders, HttpData)}. */
@@ -131,16 +131,16 @@ public final class LargeBodies {
     public static void hold(ServiceRequestContext request, int bytes) {
         if (bytes >= BYTES) {
             ResponseMemory memory = ResponseMemory.ofProcess();
-            ResponseMemory.Reservation held = memory.hold(bytes, () -> cutOff(request));
+            ResponseMemory.Reservation held = memory.hold(bytes, () -> disconnect(request));
             // A response completes as soon as it is in the connection's buffer. The request log completes only when
             // that buffer has been written.
             var unused = request.log().whenComplete().thenRun(() -> memory.release(held));
         }
-        TURNS.leave(request);
+        PERMITS.release(request);
     }
 
-    private static void cutOff(ServiceRequestContext request) {
-        Channel connection = Origin.connection(request);
+    private static void disconnect(ServiceRequestContext request) {
+        Channel connection = HttpClientInfo.connection(request);
         // Bypass the server's handlers, which would first wait for the responses to be written.
         ChannelHandlerContext first = connection.pipeline().firstContext();
         var unused = first == null ? connection.close() : first.close();

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param certificateName its encoded client certificate; null if it presented none
  * @param encrypted whether the connection uses TLS
  */
-record Origin(String address, @Nullable String certificateName, boolean encrypted) {
-    private static final AttributeKey<Origin> KNOWN = AttributeKey.valueOf("store-origin");
+record HttpClientInfo(String address, @Nullable String certificateName, boolean encrypted) {
+    private static final AttributeKey<HttpClientInfo> KNOWN = AttributeKey.valueOf("store-origin");
 
     /** Returns the client of a request. The result is cached per connection. */
-    static Origin of(ServiceRequestContext request) {
+    static HttpClientInfo of(ServiceRequestContext request) {
         Channel connection = connection(request);
-        Attribute<Origin> known = connection.attr(KNOWN);
-        Origin origin = known.get();
+        Attribute<HttpClientInfo> known = connection.attr(KNOWN);
+        HttpClientInfo origin = known.get();
         if (origin == null) {
             String address = request.remoteAddress().getAddress().getHostAddress();
             // The zone of an IPv6 address only names a network interface of this machine.
             int zone = address.indexOf('%');
-            origin = new Origin(
+            origin = new HttpClientInfo(
                     zone < 0 ? address : address.substring(0, zone),
                     ClientCertificateFilter.of(connection),
                     NodeTls.isEncrypted(connection));

@@ -9,12 +9,12 @@ import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import io.grpc.Status;
 
 /**
- * Rejects requests that web pages make, which browsers mark with an {@code Origin} header. This prevents cross-site
+ * Rejects requests that web pages make, which browsers mark with an {@code HttpClientInfo} header. This prevents cross-site
  * request forgery: the default ports are open without any configuration, including on developers' machines, and any
  * page can make a browser post to a local port.
  */
-final class NoWebPages extends SimpleDecoratingHttpService {
-    NoWebPages(HttpService guarded) {
+final class OriginFilter extends SimpleDecoratingHttpService {
+    OriginFilter(HttpService guarded) {
         super(guarded);
     }
 
@@ -24,7 +24,7 @@ final class NoWebPages extends SimpleDecoratingHttpService {
         if (origin == null) {
             return unwrap().serve(context, request);
         }
-        return HttpErrors.answer(
+        return HttpErrors.response(
                 Status.Code.PERMISSION_DENIED,
                 "origin: \"" + origin
                         + "\" (expected: no Origin header; web pages may use only the port of http.listen)");

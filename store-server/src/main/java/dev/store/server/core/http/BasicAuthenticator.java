@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
  * Supports HTTP Basic authentication. Each user name and password is exchanged for a login token once, and later
  * requests with the same credentials use the cached token.
  */
-final class BasicLogins {
+final class BasicAuthenticator {
     private static final String SCHEME = "Basic ";
-    private static final int MOST = 1_000;
+    private static final int MAX_CACHED = 1_000;
 
     /** For this long, a member may not yet have applied a login that it requested itself. */
-    private static final long HEARD_MS = 5_000;
+    private static final long APPLY_GRACE_MS = 5_000;
 
     /** A token is replaced this long before it expires, so that it does not expire during a request. */
-    private static final long SPARE_MS = 60_000;
+    private static final long EXPIRY_MARGIN_MS = 60_000;
 
     private record Login(String token, long madeAtMs, long expiresAtMs) {}
 
-    private final Authorizer gate;
-    private final Calls calls;
+    private final Authorizer authorizer;
+    private final AdapterCalls calls;
 
     /** Salts the cache keys, so that passwords cannot be looked up from them even though the hash function is known. */
     private final String salt = UUID.randomUUID().toString();
@@ -43,20 +43,20 @@ final class BasicLogins {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<ByteString, Login> eldest) {
-            return size() > MOST;
+            return size() > MAX_CACHED;
         }
     };
 
-    BasicLogins(Authorizer gate, Calls calls) {
-        this.gate = gate;
+    BasicAuthenticator(Authorizer authorizer, AdapterCalls calls) {
+        this.authorizer = authorizer;
         this.calls = calls;
     }
 
     /** The Base64-encoded name and password of a request; null if it uses another scheme or has no credential. */
     static @Nullable String credentials(HttpRequest request) {
-        String proof = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-        return proof != null && proof.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-                ? proof.substring(SCHEME.length()).strip()
+        String header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        return header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? header.substring(SCHEME.length()).strip()
                 : null;
     }
 
@@ -77,7 +77,7 @@ final class BasicLogins {
                 }
                 return with(context, request, made.getToken());
             }
-            if (gate.table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
+            if (authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE) {
                 throw failure instanceof RuntimeException e ? e : new IllegalStateException(failure);
             }
             return request;
@@ -95,9 +95,9 @@ final class BasicLogins {
                 return null;
             }
             long now = System.currentTimeMillis();
-            boolean lives = now < login.expiresAtMs() - SPARE_MS
-                    && (now - login.madeAtMs() < HEARD_MS
-                            || gate.table().credentials().find(Authorizer.hash(login.token())) != null);
+            boolean lives = now < login.expiresAtMs() - EXPIRY_MARGIN_MS
+                    && (now - login.madeAtMs() < APPLY_GRACE_MS
+                            || authorizer.table().credentials().find(Authorizer.hash(login.token())) != null);
             if (!lives) {
                 known.remove(key);
             }
@@ -121,9 +121,9 @@ final class BasicLogins {
     }
 
     private static HttpRequest with(ServiceRequestContext context, HttpRequest request, String token) {
-        HttpRequest proven = request.withHeaders(
+        HttpRequest authenticated = request.withHeaders(
                 request.headers().toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token));
-        context.updateRequest(proven);
-        return proven;
+        context.updateRequest(authenticated);
+        return authenticated;
     }
 }

@@ -8,8 +8,8 @@ import com.linecorp.armeria.server.RoutingContext;
  * An HTTP service that never streams its responses. Armeria then writes headers and body together, which saves a system
  * call.
  */
-public interface WholeAnswers extends HttpService {
-    /** Requests are still streamed, because their length is limited only after routing, see {@link LongRequests}. */
+public interface NonStreamingService extends HttpService {
+    /** Requests are still streamed, because their length is limited only after routing, see {@link RequestSizeLimit}. */
     @Override
     default ExchangeType exchangeType(RoutingContext request) {
         return ExchangeType.REQUEST_STREAMING;

@@ -10,43 +10,43 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** An asynchronous FIFO semaphore whose permits are held by owner objects. */
-final class Turns {
-    private final int most;
+final class AsyncSemaphore {
+    private final int permits;
 
     // Guarded by this.
     private final Set<Object> holders = new HashSet<>();
     private final Map<Object, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
 
-    Turns(int most) {
-        this.most = most;
+    AsyncSemaphore(int permits) {
+        this.permits = permits;
     }
 
-    synchronized boolean isHeldBy(Object who) {
-        return holders.contains(who);
+    synchronized boolean isHeldBy(Object owner) {
+        return holders.contains(owner);
     }
 
     /** Acquires a permit if one is free, without waiting. */
-    synchronized boolean take(Object who) {
-        if (holders.size() < most) {
-            holders.add(who);
+    synchronized boolean tryAcquire(Object owner) {
+        if (holders.size() < permits) {
+            holders.add(owner);
         }
-        return holders.contains(who);
+        return holders.contains(owner);
     }
 
-    /** Completes when the owner has a permit, which it holds until it {@linkplain #leave releases} it. */
-    synchronized CompletableFuture<Void> await(Object who) {
-        return take(who)
+    /** Completes when the owner has a permit, which it holds until it {@linkplain #release releases} it. */
+    synchronized CompletableFuture<Void> acquire(Object owner) {
+        return tryAcquire(owner)
                 ? CompletableFuture.completedFuture(null)
-                : waiting.computeIfAbsent(who, next -> new CompletableFuture<>());
+                : waiting.computeIfAbsent(owner, next -> new CompletableFuture<>());
     }
 
     /** Releases the owner's permit, or cancels its wait. */
-    void leave(Object who) {
+    void release(Object owner) {
         CompletableFuture<Void> givenUp;
         CompletableFuture<Void> next = null;
         synchronized (this) {
-            givenUp = waiting.remove(who);
-            if (holders.remove(who) && !waiting.isEmpty()) {
+            givenUp = waiting.remove(owner);
+            if (holders.remove(owner) && !waiting.isEmpty()) {
                 Iterator<Map.Entry<Object, CompletableFuture<Void>>> line =
                         waiting.entrySet().iterator();
                 Map.Entry<Object, CompletableFuture<Void>> first = line.next();

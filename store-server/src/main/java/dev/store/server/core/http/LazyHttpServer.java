@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * does, allows only a second or two for a response. It does wait until the node is ready, so that it does not take CPU
  * from startup and the first election.
  */
-public final class HttpBehind implements AutoCloseable {
-    private static final Duration LOOK = Duration.ofMillis(100);
+public final class LazyHttpServer implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** The maximum number of readiness polls. A node without a leader must serve HTTP too. */
-    private static final int LOOKS = 100;
+    private static final int MAX_POLLS = 100;
 
     private final HttpPort routes;
     private final HttpHandover handover = new HttpHandover(this::listener);
@@ -34,7 +34,7 @@ public final class HttpBehind implements AutoCloseable {
      *
      * @param routes the routes that it serves
      */
-    public HttpBehind(HttpPort routes) {
+    public LazyHttpServer(HttpPort routes) {
         this.routes = routes;
     }
 
@@ -43,14 +43,14 @@ public final class HttpBehind implements AutoCloseable {
      * immediately, and waits for it.
      */
     public void openOnceReady(BooleanSupplier ready, ScheduledExecutorService timer) {
-        look(ready, timer, LOOKS);
+        poll(ready, timer, MAX_POLLS);
     }
 
-    private void look(BooleanSupplier ready, ScheduledExecutorService timer, int more) {
+    private void poll(BooleanSupplier ready, ScheduledExecutorService timer, int more) {
         if (more == 0 || ready.getAsBoolean()) {
             var unused = listener();
         } else {
-            var unused = timer.schedule(() -> look(ready, timer, more - 1), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(() -> poll(ready, timer, more - 1), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -71,7 +71,7 @@ public final class HttpBehind implements AutoCloseable {
 
     private HttpServer serve() {
         try {
-            return routes.startBehind();
+            return routes.startForHandover();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A single-threaded event loop group that shuts down without a quiet period. Armeria calls {@code shutdownGracefully()}
  * without arguments, and Netty would then wait for two idle seconds, which would delay every shutdown of a node.
  */
-final class PromptLoops extends MultiThreadIoEventLoopGroup {
+final class FastShutdownEventLoops extends MultiThreadIoEventLoopGroup {
     private volatile @Nullable Channel listener;
 
-    PromptLoops(String name) {
+    FastShutdownEventLoops(String name) {
         super(1, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
     }
 
@@ -47,6 +47,6 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
 
     @Override
     public Future<?> shutdownGracefully() {
-        return shutdownGracefully(0, HttpServer.END.toMillis(), TimeUnit.MILLISECONDS);
+        return shutdownGracefully(0, HttpServer.SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }
