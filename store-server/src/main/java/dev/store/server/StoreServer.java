@@ -19,8 +19,8 @@ import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.memory.MemoryUse;
-import dev.store.server.core.metrics.Measured;
-import dev.store.server.core.metrics.MetricsPage;
+import dev.store.server.core.metrics.MetricsEndpoint;
+import dev.store.server.core.metrics.MetricsSource;
 import dev.store.server.core.metrics.ScrapeTargets;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
@@ -151,8 +151,8 @@ public final class StoreServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    private MetricsPage metrics(Core core, GrpcPort grpc, @Nullable NodeTls tls) {
-        List<Measured> parts = new ArrayList<>();
+    private MetricsEndpoint metrics(Core core, GrpcPort grpc, @Nullable NodeTls tls) {
+        List<MetricsSource> parts = new ArrayList<>();
         modules.forEach(module -> parts.add(module::measure));
         if (tls != null) {
             parts.add(metrics -> metrics.gauge(
@@ -160,7 +160,7 @@ public final class StoreServer implements AutoCloseable {
                     "Earliest expiry of the certificates that this node needs.",
                     tls.expiresAt().getEpochSecond()));
         }
-        return new MetricsPage(replica, core.figures(), grpc.metrics(), core.gate(), parts);
+        return new MetricsEndpoint(replica, core.figures(), grpc.metrics(), core.gate(), parts);
     }
 
     private void startJobs() {

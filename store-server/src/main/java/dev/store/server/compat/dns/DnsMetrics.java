@@ -1,6 +1,6 @@
 package dev.store.server.compat.dns;
 
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,7 +14,7 @@ final class DnsMetrics {
         byCode.computeIfAbsent(code, first -> new LongAdder()).increment();
     }
 
-    void measure(Figures metrics) {
+    void measure(MetricsCollector metrics) {
         byCode.forEach((code, count) -> metrics.counter(
                 "store_dns_queries", "DNS queries, by response code.", count.sum(), "code", Rcode.string(code)));
     }

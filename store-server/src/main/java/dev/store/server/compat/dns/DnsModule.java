@@ -1,7 +1,7 @@
 package dev.store.server.compat.dns;
 
 import dev.store.raft.NamedThreads;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -59,7 +59,7 @@ public final class DnsModule implements ServerModule {
     }
 
     @Override
-    public void measure(Figures all) {
+    public void measure(MetricsCollector all) {
         metrics.measure(all);
     }
 

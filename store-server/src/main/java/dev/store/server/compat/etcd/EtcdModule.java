@@ -19,7 +19,7 @@ import dev.store.server.compat.etcd.protocol.InitialRevision;
 import dev.store.server.compat.etcd.watch.EtcdWatch;
 import dev.store.server.core.access.LoginRenewal;
 import dev.store.server.core.auth.LeaseAuthorizer;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -87,10 +87,10 @@ public final class EtcdModule implements ServerModule {
 
     /** Adds metrics under etcd's names, for existing dashboards and alerts. */
     @Override
-    public void measure(Figures metrics) {
+    public void measure(MetricsCollector metrics) {
         Open known = open;
         if (known != null) {
-            metrics.asWritten(EtcdMetrics.text(known.maintenance.status().join()));
+            metrics.addText(EtcdMetrics.text(known.maintenance.status().join()));
         }
     }
 

@@ -15,7 +15,7 @@ import dev.store.server.compat.xds.stream.RecordFreshness;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
 import dev.store.server.compat.xds.stream.XdsContext;
 import dev.store.server.core.concurrent.HostResolver;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -112,7 +112,7 @@ public final class XdsModule implements ServerModule {
     }
 
     @Override
-    public void measure(Figures metrics) {
+    public void measure(MetricsCollector metrics) {
         metrics.gauge(
                 "store_xds_clients",
                 "xDS clients connected to this member.",

@@ -39,14 +39,14 @@ public final class ScrapeTargets implements HttpAdapter {
     private static final String PATH = "/sd/prometheus";
     private static final Set<String> PARAMETERS = new TreeSet<>(Set.of("namespace", "service", "tag", "passing"));
     private static final int PAGE = 1_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Override
     public void open(Routes routes, AdapterCalls store) {
-        routes.add(PATH, (context, request) -> answer(context, request, store));
+        routes.add(PATH, (context, request) -> respond(context, request, store));
     }
 
-    private static HttpResponse answer(ServiceRequestContext context, HttpRequest request, AdapterCalls store) {
+    private static HttpResponse respond(ServiceRequestContext context, HttpRequest request, AdapterCalls store) {
         if (request.method() != HttpMethod.GET) {
             return HttpErrors.notAllowed(HttpMethod.GET);
         }
@@ -65,7 +65,7 @@ public final class ScrapeTargets implements HttpAdapter {
         return HttpResponse.of(LargeHttpResponses.gather(
                         context,
                         () -> CompletableFuture.supplyAsync(
-                                () -> answer(context, services.withDeadlineAfter(PATIENCE), !passing.equals("false")),
+                                () -> respond(context, services.withDeadlineAfter(TIMEOUT), !passing.equals("false")),
                                 context.blockingTaskExecutor()))
                 .exceptionally(failure -> HttpErrors.response(
                         GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
@@ -75,7 +75,7 @@ public final class ScrapeTargets implements HttpAdapter {
         return HttpErrors.response(Status.Code.INVALID_ARGUMENT, message);
     }
 
-    private static HttpResponse answer(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
+    private static HttpResponse respond(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
         QueryParams wanted = context.queryParams();
         String namespace = wanted.get("namespace", "");
         TargetGroups groups = new TargetGroups(namespace.isEmpty() ? "default" : namespace);

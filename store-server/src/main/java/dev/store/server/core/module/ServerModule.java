@@ -2,7 +2,7 @@ package dev.store.server.core.module;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.memory.MemoryUse;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.settings.ServerSettings;
 import java.io.IOException;
@@ -39,8 +39,8 @@ public interface ServerModule {
         return List.of();
     }
 
-    /** Adds the module's Prometheus metrics, see {@link dev.store.server.core.metrics.Measured}. */
-    default void measure(Figures figures) {}
+    /** Adds the module's Prometheus metrics, see {@link dev.store.server.core.metrics.MetricsSource}. */
+    default void measure(MetricsCollector figures) {}
 
     /** Warnings for operators, one line each, which appear in the node's status. */
     default List<String> problems() {

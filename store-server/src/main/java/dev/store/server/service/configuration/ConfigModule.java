@@ -2,7 +2,7 @@ package dev.store.server.service.configuration;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.ResponseHeaders;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -63,7 +63,7 @@ public final class ConfigModule implements ServerModule {
     }
 
     @Override
-    public void measure(Figures figures) {
+    public void measure(MetricsCollector figures) {
         long entries = 0;
         long versions = 0;
         for (EntryState state : view.entries()) {

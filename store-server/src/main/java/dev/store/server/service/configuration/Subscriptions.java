@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigReceipt;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -118,7 +118,7 @@ final class Subscriptions implements ConfigView.Listener {
     }
 
     /** Reports the number of subscribers, and how many of their entries were applied or failed. */
-    void measure(Figures figures) {
+    void measure(MetricsCollector figures) {
         long running = 0;
         long failed = 0;
         for (Subscriber subscriber : all) {

@@ -4,7 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -79,7 +79,7 @@ public final class DiscoveryModule implements ServerModule {
     }
 
     @Override
-    public void measure(Figures figures) {
+    public void measure(MetricsCollector figures) {
         view.measure(figures);
     }
 

@@ -6,7 +6,7 @@ import dev.store.api.v1.ServiceSummary;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordChange;
@@ -145,7 +145,7 @@ final class ServiceView implements RecordView {
     }
 
     /** Reports the number of services, and of instances by status. */
-    void measure(Figures figures) {
+    void measure(MetricsCollector figures) {
         long services = 0;
         long protectedOnes = 0;
         long[] instances = new long[4];

@@ -2,7 +2,7 @@ package dev.store.server.service.locks;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.auth.LeaseAuthorizer;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -41,7 +41,7 @@ public final class LockModule implements ServerModule {
     }
 
     @Override
-    public void measure(Figures figures) {
+    public void measure(MetricsCollector figures) {
         queues.measure(figures);
     }
 

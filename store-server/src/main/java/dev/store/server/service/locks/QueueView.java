@@ -5,7 +5,7 @@ import dev.store.api.v1.Put;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ViewMemory;
@@ -245,7 +245,7 @@ final class QueueView implements RecordView {
     }
 
     /** Reports the number of locks, holders and waiters in the whole cluster. */
-    void measure(Figures figures) {
+    void measure(MetricsCollector figures) {
         synchronized (monitor) {
             figures.gauge("store_locks", "Number of locks that have a holder or a waiter.", queues.size())
                     .gauge("store_lock_holders", "Number of lock holders in the cluster.", holders)

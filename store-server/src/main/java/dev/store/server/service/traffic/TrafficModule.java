@@ -1,7 +1,7 @@
 package dev.store.server.service.traffic;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerModule;
@@ -49,7 +49,7 @@ public final class TrafficModule implements ServerModule {
     }
 
     @Override
-    public void measure(Figures figures) {
+    public void measure(MetricsCollector figures) {
         figures.gauge("store_traffic_policies", "Number of services with a traffic policy.", policies.count())
                 .gauge("store_traffic_watches", "Number of open traffic policy watches.", watches.count());
     }

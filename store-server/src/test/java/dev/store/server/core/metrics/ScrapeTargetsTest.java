@@ -79,7 +79,7 @@ class ScrapeTargetsTest extends OneNode {
     }
 
     @Test
-    void anInstanceSaysWhereItsFiguresAre() throws Exception {
+    void metadataSetsTheScrapeAddress() throws Exception {
         register(
                 instance("web", "fd00::1")
                         .addPorts(Port.newBuilder().setName("admin").setNumber(9000))
@@ -104,7 +104,7 @@ class ScrapeTargetsTest extends OneNode {
     }
 
     @Test
-    void thePortForFiguresIsFoundByItsName() {
+    void theMetricsPortIsFoundByItsName() {
         Instance.Builder web = instance("web", "10.0.0.1");
         assertThat(TargetGroups.target(web.build())).isEqualTo("10.0.0.1:8080");
         web.addPorts(Port.newBuilder().setName("metrics").setNumber(9100));

@@ -1,7 +1,7 @@
 package dev.store.server.compat.xds.stream;
 
 import dev.store.server.compat.xds.resource.ResourceKind;
-import dev.store.server.core.metrics.Figures;
+import dev.store.server.core.metrics.MetricsCollector;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +20,7 @@ public final class NackMetrics {
         counts.getOrDefault(kind, new AtomicLong()).incrementAndGet();
     }
 
-    public void measure(Figures metrics) {
+    public void measure(MetricsCollector metrics) {
         counts.forEach((kind, count) -> metrics.counter(
                 "store_xds_refusals",
                 "Responses that xDS clients rejected (NACKs).",

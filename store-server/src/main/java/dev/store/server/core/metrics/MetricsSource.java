@@ -2,7 +2,7 @@ package dev.store.server.core.metrics;
 
 /** A source of Prometheus metrics. */
 @FunctionalInterface
-public interface Measured {
+public interface MetricsSource {
     /** Adds the current metrics. It runs off the event loops, so it may scan a lot of memory, but it must not block. */
-    void measure(Figures figures);
+    void measure(MetricsCollector metrics);
 }

@@ -9,13 +9,13 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /** Exports process and JVM metrics, under the names that standard Java dashboards use. */
-final class ProcessFigures implements Measured {
+final class JvmMetricsSource implements MetricsSource {
     /** This metric is exported with the etcd-compatible metrics instead. */
-    private static final String TOLD_FOR_ETCD = "process_resident_memory_bytes";
+    private static final String EXPORTED_FOR_ETCD = "process_resident_memory_bytes";
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
-    ProcessFigures() {
+    JvmMetricsSource() {
         JvmRuntimeInfoMetric.builder().register(registry);
         JvmMemoryMetrics.builder().register(registry);
         JvmBufferPoolMetrics.builder().register(registry);
@@ -25,7 +25,7 @@ final class ProcessFigures implements Measured {
     }
 
     @Override
-    public void measure(Figures figures) {
-        figures.add(registry.scrape(name -> !name.equals(TOLD_FOR_ETCD)));
+    public void measure(MetricsCollector metrics) {
+        metrics.add(registry.scrape(name -> !name.equals(EXPORTED_FOR_ETCD)));
     }
 }

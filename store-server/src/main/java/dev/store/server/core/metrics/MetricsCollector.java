@@ -24,21 +24,21 @@ import java.util.Map;
  * Collects the metrics of one scrape. A metric name must always be used with the same help text and label names. Label
  * values must have low, known cardinality: never use names of keys, services or users.
  */
-public final class Figures {
+public final class MetricsCollector {
     private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
     private final Map<String, CounterSnapshot.Builder> counters = new LinkedHashMap<>();
     private final Map<String, HistogramSnapshot.Builder> histograms = new LinkedHashMap<>();
     private final MetricSnapshots.Builder others = MetricSnapshots.builder();
     private final StringBuilder written = new StringBuilder();
 
-    Figures() {}
+    MetricsCollector() {}
 
     /**
      * Adds a gauge.
      *
      * @param labels alternating label names and values
      */
-    public Figures gauge(String name, String help, double value, String... labels) {
+    public MetricsCollector gauge(String name, String help, double value, String... labels) {
         gauges.computeIfAbsent(name, first -> GaugeSnapshot.builder().name(name).help(help))
                 .dataPoint(GaugeDataPointSnapshot.builder()
                         .value(value)
@@ -48,12 +48,12 @@ public final class Figures {
     }
 
     /** Adds a gauge with an integer value. */
-    public Figures gauge(String name, String help, long value, String... labels) {
+    public MetricsCollector gauge(String name, String help, long value, String... labels) {
         return gauge(name, help, (double) value, labels);
     }
 
     /** Adds a gauge that is 1 for true and 0 for false. */
-    public Figures gauge(String name, String help, boolean value, String... labels) {
+    public MetricsCollector gauge(String name, String help, boolean value, String... labels) {
         return gauge(name, help, value ? 1L : 0, labels);
     }
 
@@ -62,7 +62,7 @@ public final class Figures {
      *
      * @param name without the suffix {@code _info}, which is added
      */
-    Figures info(String name, String help, String... labels) {
+    MetricsCollector info(String name, String help, String... labels) {
         others.metricSnapshot(InfoSnapshot.builder()
                 .name(name)
                 .help(help)
@@ -78,7 +78,7 @@ public final class Figures {
      *
      * @param name without the suffix {@code _total}, which is added
      */
-    public Figures counter(String name, String help, long value, String... labels) {
+    public MetricsCollector counter(String name, String help, long value, String... labels) {
         counters.computeIfAbsent(
                         name, first -> CounterSnapshot.builder().name(name).help(help))
                 .dataPoint(CounterDataPointSnapshot.builder()
@@ -95,7 +95,7 @@ public final class Figures {
      * @param counts the number of values in each bucket
      * @param sum the sum of all values
      */
-    Figures histogram(String name, String help, double[] ends, long[] counts, double sum, String... labels) {
+    MetricsCollector histogram(String name, String help, double[] ends, long[] counts, double sum, String... labels) {
         histograms
                 .computeIfAbsent(
                         name, first -> HistogramSnapshot.builder().name(name).help(help))
@@ -115,7 +115,7 @@ public final class Figures {
     }
 
     /** Adds lines that are already in the Prometheus text format. Their metric names must not be used elsewhere. */
-    public void asWritten(String lines) {
+    public void addText(String lines) {
         written.append(lines);
     }
 

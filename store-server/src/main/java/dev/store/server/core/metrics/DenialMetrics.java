@@ -6,7 +6,7 @@ import dev.store.server.core.auth.Authorizer;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the calls that were denied, or would have been denied if access control were enforced. */
-final class Refusals implements Measured, Authorizer.DenialListener {
+final class DenialMetrics implements MetricsSource, Authorizer.DenialListener {
     private final LongAdder refused = new LongAdder();
     private final LongAdder observed = new LongAdder();
 
@@ -16,10 +16,10 @@ final class Refusals implements Measured, Authorizer.DenialListener {
     }
 
     @Override
-    public void measure(Figures figures) {
+    public void measure(MetricsCollector metrics) {
         String name = "store_access_refusals";
         String help = "Calls denied by access control; enforced=\"false\" counts those that would have been denied.";
-        figures.counter(name, help, refused.sum(), "enforced", "true");
-        figures.counter(name, help, observed.sum(), "enforced", "false");
+        metrics.counter(name, help, refused.sum(), "enforced", "true");
+        metrics.counter(name, help, observed.sum(), "enforced", "false");
     }
 }

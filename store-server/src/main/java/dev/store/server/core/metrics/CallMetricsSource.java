@@ -4,21 +4,21 @@ import dev.store.server.core.grpc.CallMetrics;
 import io.grpc.Status;
 
 /** Exports the per-method call metrics of all interfaces. */
-final class CallsByMethod implements Measured {
+final class CallMetricsSource implements MetricsSource {
     private final CallMetrics calls;
 
-    CallsByMethod(CallMetrics calls) {
+    CallMetricsSource(CallMetrics calls) {
         this.calls = calls;
     }
 
     @Override
-    public void measure(Figures figures) {
+    public void measure(MetricsCollector metrics) {
         double[] ranges = CallMetrics.MethodMetrics.bucketBounds();
         for (CallMetrics.MethodMetrics each : calls.all()) {
             for (Status.Code code : Status.Code.values()) {
                 long count = each.completed(code);
                 if (count > 0) {
-                    figures.counter(
+                    metrics.counter(
                             "store_calls",
                             "Completed calls.",
                             count,
@@ -31,7 +31,7 @@ final class CallsByMethod implements Measured {
                 }
             }
             if (!each.isStream()) {
-                figures.histogram(
+                metrics.histogram(
                         "store_call_seconds",
                         "Duration of unary calls.",
                         ranges,

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests a node's {@code /metrics} endpoint. */
-class MetricsPageTest extends OneNode {
+class MetricsEndpointTest extends OneNode {
     private final HttpClient client = HttpClient.newHttpClient();
 
     private HttpResponse<String> scrape() throws Exception {
@@ -33,7 +33,7 @@ class MetricsPageTest extends OneNode {
     }
 
     @Test
-    void eachPartOfTheNodeHasItsFigures() throws Exception {
+    void eachPartOfTheNodeHasItsMetrics() throws Exception {
         assertThat(lines())
                 .contains(
                         "store_raft_role{role=\"leader\"} 1.0",
@@ -54,7 +54,7 @@ class MetricsPageTest extends OneNode {
     }
 
     @Test
-    void callsAreCountedByMethodAndHowTheyEnd() throws Exception {
+    void callsAreCountedByMethodAndStatusCode() throws Exception {
         ByteString key = ByteString.copyFromUtf8(name());
         node().kv()
                 .put(PutRequest.newBuilder()
@@ -86,7 +86,7 @@ class MetricsPageTest extends OneNode {
 
     /** The bundled alerts and dashboard refer only to metrics that exist. */
     @Test
-    void alertsAndDashboardAskForFiguresThatThereAre() throws Exception {
+    void alertsAndDashboardUseOnlyExistingMetrics() throws Exception {
         var unused = node().kv()
                 .get(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))

@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves {@code /metrics} for Prometheus. The Prometheus library is not loaded before the first scrape. */
-public final class MetricsPage implements HttpAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
+public final class MetricsEndpoint implements HttpAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
     private static final MediaType TEXT = MediaType.parse("text/plain; version=0.0.4; charset=utf-8");
 
     private final Replica replica;
     private final NodeStatusReporter node;
     private final CallMetrics calls;
-    private final Refusals refusals = new Refusals();
-    private final List<Measured> more;
-    private @Nullable List<Measured> parts;
-    private @Nullable CompletableFuture<byte[]> underWay;
+    private final DenialMetrics refusals = new DenialMetrics();
+    private final List<MetricsSource> more;
+    private @Nullable List<MetricsSource> parts;
+    private @Nullable CompletableFuture<byte[]> inFlight;
 
     /**
      * Creates the endpoint.
@@ -40,12 +40,12 @@ public final class MetricsPage implements HttpAdapter {
      * @param calls the gRPC call metrics
      * @param more further metric sources of this node
      */
-    public MetricsPage(Replica replica, NodeStatusReporter node, CallMetrics calls, Authorizer gate, List<Measured> more) {
+    public MetricsEndpoint(Replica replica, NodeStatusReporter node, CallMetrics calls, Authorizer authorizer, List<MetricsSource> more) {
         this.replica = replica;
         this.node = node;
         this.calls = calls;
         this.more = more;
-        gate.add(refusals);
+        authorizer.add(refusals);
     }
 
     @Override
@@ -64,27 +64,27 @@ public final class MetricsPage implements HttpAdapter {
      * thread, because metrics matter most when all other threads are busy.
      */
     private synchronized CompletableFuture<byte[]> text() {
-        if (underWay == null || underWay.isDone()) {
-            underWay = CompletableFuture.supplyAsync(this::make, task -> new Thread(task, "store-metrics").start());
+        if (inFlight == null || inFlight.isDone()) {
+            inFlight = CompletableFuture.supplyAsync(this::make, task -> new Thread(task, "store-metrics").start());
         }
-        return underWay;
+        return inFlight;
     }
 
     private byte[] make() {
-        Figures figures = new Figures();
+        MetricsCollector metrics = new MetricsCollector();
         try {
-            parts().forEach(part -> part.measure(figures));
-            return figures.text();
+            parts().forEach(part -> part.measure(metrics));
+            return metrics.text();
         } catch (RuntimeException | Error e) {
             LOG.error("cannot collect the metrics for /metrics", e);
             throw e;
         }
     }
 
-    private synchronized List<Measured> parts() {
+    private synchronized List<MetricsSource> parts() {
         if (parts == null) {
             parts = new ArrayList<>(List.of(
-                    new MemberFigures(replica, node), new CallsByMethod(calls), refusals, new ProcessFigures()));
+                    new MemberMetrics(replica, node), new CallMetricsSource(calls), refusals, new JvmMetricsSource()));
             parts.addAll(more);
         }
         return parts;
