@@ -22,8 +22,8 @@ import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.metrics.MetricsEndpoint;
 import dev.store.server.core.metrics.MetricsSource;
 import dev.store.server.core.metrics.ScrapeTargets;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.peer.ClusterGuard;
 import dev.store.server.core.peer.ForwardingService;
@@ -111,7 +111,7 @@ public final class StoreServer implements AutoCloseable {
         }
         grpc.addInternal(new VoucherService(members.guard()))
                 .checkMembers(new Vouching(() -> needsPeerCallback(authorizer), this::member));
-        Core core = core(authorizer, metrics(grpc));
+        ServerContext core = core(authorizer, metrics(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls);
         routes.add(metrics(core, grpc, tls)).add(new ScrapeTargets());
         tracing = new NodeTracing(settings);
@@ -119,7 +119,7 @@ public final class StoreServer implements AutoCloseable {
         for (ServerModule module : modules) {
             module.open(core, new Ports(grpc, routes));
         }
-        MemberService memberService = new MemberService(replica.localCalls(), core.figures()::complete);
+        MemberService memberService = new MemberService(replica.localCalls(), core.statusReporter()::complete);
         grpc.addInternal(memberService);
         forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
@@ -151,7 +151,7 @@ public final class StoreServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    private MetricsEndpoint metrics(Core core, GrpcPort grpc, @Nullable NodeTls tls) {
+    private MetricsEndpoint metrics(ServerContext core, GrpcPort grpc, @Nullable NodeTls tls) {
         List<MetricsSource> parts = new ArrayList<>();
         modules.forEach(module -> parts.add(module::measure));
         if (tls != null) {
@@ -160,7 +160,7 @@ public final class StoreServer implements AutoCloseable {
                     "Earliest expiry of the certificates that this node needs.",
                     tls.expiresAt().getEpochSecond()));
         }
-        return new MetricsEndpoint(replica, core.figures(), grpc.metrics(), core.gate(), parts);
+        return new MetricsEndpoint(replica, core.statusReporter(), grpc.metrics(), core.authorizer(), parts);
     }
 
     private void startJobs() {
@@ -169,7 +169,7 @@ public final class StoreServer implements AutoCloseable {
         CutOff leaderLoss = new CutOff(
                 () -> replica.info().leader() != null,
                 System::nanoTime,
-                cause -> modules.forEach(module -> module.cutOff(cause)));
+                cause -> modules.forEach(module -> module.onLeaderLost(cause)));
         threads.every(Duration.ofMillis(250), "health", health::check);
         threads.every(settings.history().checkInterval(), "compaction", compaction::run);
         threads.every(Duration.ofSeconds(10), "connections", this::disconnectRemovedMembers);
@@ -300,7 +300,7 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    private Core core(Authorizer authorizer, NodeStatusReporter metrics) {
+    private ServerContext core(Authorizer authorizer, NodeStatusReporter metrics) {
         ResponseHeaders headers = new ResponseHeaders(replica);
         Reads reading = new Reads(replica, reads, settings.peer().readTimeout());
         Records records = new Records(replica, reading, feed, settings.peer().readTimeout());
@@ -308,7 +308,7 @@ public final class StoreServer implements AutoCloseable {
         feed.follow(quotas);
         replica.guard(quotas::check);
         ObservedDenials.connect(replica, authorizer);
-        return new Core(
+        return new ServerContext(
                 settings,
                 replica,
                 authorizer,

@@ -2,8 +2,8 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.settings.ServerSettings;
@@ -70,7 +70,7 @@ class ModuleHooksTest {
         }
 
         @Override
-        public void open(Core core, Ports ports) {
+        public void open(ServerContext core, Ports ports) {
             throw new AssertionError("a disabled module was opened");
         }
     }

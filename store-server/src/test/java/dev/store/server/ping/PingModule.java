@@ -3,8 +3,8 @@ package dev.store.server.ping;
 import com.google.protobuf.StringValue;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -21,7 +21,7 @@ public final class PingModule implements ServerModule {
             .build();
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         ServiceDescriptor ping =
                 ServiceDescriptor.newBuilder("ping.Ping").addMethod(PING).build();
         ports.grpc()

@@ -10,8 +10,8 @@ import dev.store.server.compat.consul.request.LocalLockState;
 import dev.store.server.compat.consul.session.SessionInvalidator;
 import dev.store.server.compat.consul.session.SessionMonitor;
 import dev.store.server.compat.consul.session.SessionRoutes;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ public final class ConsulModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         LocalLockState member = new LocalLockState(core);
         SessionMonitor monitor = new SessionMonitor(core, new SessionInvalidator(core, services, member));
         monitor.start(services);

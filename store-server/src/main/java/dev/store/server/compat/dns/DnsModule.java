@@ -2,8 +2,8 @@ package dev.store.server.compat.dns;
 
 import dev.store.raft.NamedThreads;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.settings.DnsSettings;
@@ -37,14 +37,14 @@ public final class DnsModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) throws IOException {
+    public void open(ServerContext core, Ports ports) throws IOException {
         DnsSettings settings = core.settings().dns();
         if (settings.listen().isEmpty()) {
             return;
         }
         DnsNameLookup names = new DnsNameLookup(
                 services, () -> DnsMembers.asService(core.replica().info().members()), thread, System::nanoTime);
-        DnsZone zone = new DnsZone(names, hosts, core.gate(), () -> core.records().reached() >= 0, settings.ttl());
+        DnsZone zone = new DnsZone(names, hosts, core.authorizer(), () -> core.records().reached() >= 0, settings.ttl());
         DnsResponder responder = new DnsResponder(zone, metrics);
         EventLoopGroup loops = core.threads().eventLoops();
         UdpSockets udp = new UdpSockets(responder, loops, thread, UdpSockets::interfaceAddresses, System::nanoTime);

@@ -20,8 +20,8 @@ import dev.store.server.compat.etcd.watch.EtcdWatch;
 import dev.store.server.core.access.LoginRenewal;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.NewestLevel;
 import dev.store.server.core.watch.WatchLimits;
@@ -45,7 +45,7 @@ public final class EtcdModule implements ServerModule {
     private record Open(EtcdWatch watch, EtcdWaitQueue queue, EtcdElections elections, EtcdMaintenance maintenance) {}
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         Replica replica = core.replica();
         LimitsSettings limits = core.settings().limits();
         EtcdHeaders headers = new EtcdHeaders(replica);
@@ -56,11 +56,11 @@ public final class EtcdModule implements ServerModule {
                 new InitialRevision(replica, core.reads()),
                 new FeatureLevelBarrier(new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 core.threads().watches());
-        EtcdLeases leases = new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.gate()));
+        EtcdLeases leases = new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()));
         EtcdWatch watch = new EtcdWatch(
                 context,
                 new WatchLimits(
-                        limits.watchesPerStream(), limits.watchesPerMember(), core.gate(), core.quotas()::watch));
+                        limits.watchesPerStream(), limits.watchesPerMember(), core.authorizer(), core.quotas()::watch));
         EtcdWaitQueue queue = new EtcdWaitQueue(context, leases);
         EtcdElections elections = new EtcdElections(queue, core.quotas());
         EtcdMaintenance maintenance = new EtcdMaintenance(context, core.snapshots());
@@ -71,7 +71,7 @@ public final class EtcdModule implements ServerModule {
                 watch,
                 leases,
                 maintenance,
-                new EtcdAuth(core.accounts(), core.gate(), headers),
+                new EtcdAuth(core.accounts(), core.authorizer(), headers),
                 new EtcdLocks(queue),
                 elections);
         LoginRenewal renewal = core.accounts().renewal();
@@ -105,7 +105,7 @@ public final class EtcdModule implements ServerModule {
     }
 
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         Open callers = open;
         if (callers != null) {
             callers.watch.stop();

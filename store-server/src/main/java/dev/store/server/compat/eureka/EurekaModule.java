@@ -1,7 +1,7 @@
 package dev.store.server.compat.eureka;
 
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 
@@ -14,7 +14,7 @@ public final class EurekaModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         Applications applications = new Applications(services);
         RecentChanges changes = new RecentChanges(applications, core.threads().background(), System::nanoTime);
         services.follow(changes);
@@ -22,6 +22,6 @@ public final class EurekaModule implements ServerModule {
                 .add((routes, store) -> routes.addBelow(
                         EurekaService.PATH,
                         "eureka",
-                        new EurekaService(store, applications, changes, core.gate(), core.records())));
+                        new EurekaService(store, applications, changes, core.authorizer(), core.records())));
     }
 }

@@ -1,13 +1,13 @@
 package dev.store.server.compat.spring;
 
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 
 /** The server module that serves Spring Cloud Config's HTTP API. */
 public final class SpringModule implements ServerModule {
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         CloudPlatform platform = CloudPlatform.detect(System.getenv());
         ports.http()
                 .add((routes, store) ->

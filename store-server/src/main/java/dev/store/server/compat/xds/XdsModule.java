@@ -16,8 +16,8 @@ import dev.store.server.compat.xds.stream.XdsClientRegistry;
 import dev.store.server.compat.xds.stream.XdsContext;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.tls.HandedCertificates;
@@ -60,7 +60,7 @@ public final class XdsModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         services.follow(registry);
         policies.listen(registry);
         HostAddresses addresses = new HostAddresses(names, registry::changed);
@@ -75,17 +75,17 @@ public final class XdsModule implements ServerModule {
                 core.settings().node().name(),
                 new XdsResourceCache(services, policies, addresses, outline),
                 registry,
-                new ProxySecrets(proxyCertificates, core.gate()),
+                new ProxySecrets(proxyCertificates, core.authorizer()),
                 nacks,
                 new RecordFreshness(core.records()),
-                core.gate(),
+                core.authorizer(),
                 System::currentTimeMillis,
                 System::nanoTime);
         ClientSurvey survey = new ClientSurvey(core.replica(), core.members()::channel);
         ports.grpc()
                 .add(new AdsService(context, core.threads().watches()))
                 .add(reports)
-                .add(new XdsService(clients, survey, core.gate(), core.headers(), core.replica()))
+                .add(new XdsService(clients, survey, core.authorizer(), core.headers(), core.replica()))
                 .addInternal(clients);
     }
 
@@ -93,10 +93,10 @@ public final class XdsModule implements ServerModule {
      * Polls the access table. A client's resources depend on its permissions, which change without any change to
      * services.
      */
-    private void pollPermissions(Core core) {
-        AtomicReference<AccessTable> seen = new AtomicReference<>(core.gate().table());
+    private void pollPermissions(ServerContext core) {
+        AtomicReference<AccessTable> seen = new AtomicReference<>(core.authorizer().table());
         core.threads().every(PERMISSION_POLL_INTERVAL, "xDS client permissions", () -> {
-            AccessTable now = core.gate().table();
+            AccessTable now = core.authorizer().table();
             if (seen.getAndSet(now) != now) {
                 registry.replaced();
             }
@@ -122,7 +122,7 @@ public final class XdsModule implements ServerModule {
     }
 
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         stop();
     }
 

@@ -29,7 +29,7 @@ public interface ServerModule {
      *
      * @throws IOException if the module cannot open an explicitly configured port of its own
      */
-    void open(Core core, Ports ports) throws IOException;
+    void open(ServerContext core, Ports ports) throws IOException;
 
     /**
      * The memory that the module holds for replicated data, apart from its views. It is the same on all members. Called
@@ -40,7 +40,7 @@ public interface ServerModule {
     }
 
     /** Adds the module's Prometheus metrics, see {@link dev.store.server.core.metrics.MetricsSource}. */
-    default void measure(MetricsCollector figures) {}
+    default void measure(MetricsCollector metrics) {}
 
     /** Warnings for operators, one line each, which appear in the node's status. */
     default List<String> problems() {
@@ -53,7 +53,7 @@ public interface ServerModule {
      *
      * @param cause the error for the clients, which then retry on another member
      */
-    default void cutOff(StoreException cause) {}
+    default void onLeaderLost(StoreException cause) {}
 
     /** Closes waiting calls and streams at shutdown, so that their clients move to another member. */
     default void stop() {}

@@ -1,7 +1,7 @@
 package dev.store.server.service.access;
 
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import java.time.Duration;
 import java.util.List;
@@ -30,9 +30,9 @@ public final class AccessModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         Refusals refusals = new Refusals(System::nanoTime);
-        Exposure open = new Exposure(core.settings(), () -> core.gate().table().mode());
+        Exposure open = new Exposure(core.settings(), () -> core.authorizer().table().mode());
         exposure = open;
         core.threads().every(LOOK_AT_MODE, "exposure", () -> {
             // The access control mode is not known until the member is ready.
@@ -40,14 +40,14 @@ public final class AccessModule implements ServerModule {
                 open.run();
             }
         });
-        core.gate().add(refusals);
+        core.authorizer().add(refusals);
         IdentityProviders external =
-                new IdentityProviders(core.settings().access().allProviders(), core.gate()::table);
+                new IdentityProviders(core.settings().access().allProviders(), core.authorizer()::table);
         providers = external;
-        core.gate().add(external);
+        core.authorizer().add(external);
         external.refreshKeys();
         core.threads().every(LOOK_AT_KEYS, "identity provider key refresh", external::refreshKeys);
         core.threads().every(LOOK_FOR_RECOVERY, "access recovery", new AccessRecovery(core));
-        ports.grpc().add(new AccessService(core, new Who(core.gate(), core.headers()), refusals));
+        ports.grpc().add(new AccessService(core, new Who(core.authorizer(), core.headers()), refusals));
     }
 }

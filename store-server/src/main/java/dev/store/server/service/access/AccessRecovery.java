@@ -7,7 +7,7 @@ import dev.store.api.v1.CreateTokenRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.access.BuiltInRoles;
 import dev.store.server.core.access.RecoveryToken;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,14 +27,14 @@ final class AccessRecovery implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRecovery.class);
     private static final Caller JOB = Caller.job("recovery");
 
-    private final Core core;
+    private final ServerContext core;
     private final Path directory;
     private final AtomicBoolean running = new AtomicBoolean();
 
     /** Whether the failure of the current request has been logged. */
     private volatile boolean warned;
 
-    AccessRecovery(Core core) {
+    AccessRecovery(ServerContext core) {
         this.core = core;
         this.directory = core.settings().node().data();
     }
@@ -85,7 +85,7 @@ final class AccessRecovery implements Runnable {
                 .addRoles(BuiltInRoles.ADMINISTRATOR)
                 .setTtlMs(RecoveryToken.LIFETIME.toMillis())
                 .build();
-        core.gate().recordAdminAction(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
+        core.authorizer().recordAdminAction(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
     }
 
     /**

@@ -51,7 +51,7 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
@@ -70,9 +70,9 @@ final class AccessService implements BindableService {
     private final Refusals refusals;
     private final String tls;
 
-    AccessService(Core core, Who who, Refusals refusals) {
+    AccessService(ServerContext core, Who who, Refusals refusals) {
         this.accounts = core.accounts();
-        this.gate = core.gate();
+        this.gate = core.authorizer();
         this.headers = core.headers();
         this.who = who;
         this.refusals = refusals;

@@ -1,7 +1,7 @@
 package dev.store.server.service.audit;
 
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.settings.AuditSettings;
 import java.util.List;
@@ -12,7 +12,7 @@ public final class AuditModule implements ServerModule {
     private volatile @Nullable AuditLog log;
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         AuditSettings settings = core.settings().audit();
         settings.file().ifPresent(file -> {
             DenialLimiter limiter = new DenialLimiter(settings.maxSizeBytes(), System::nanoTime);
@@ -22,8 +22,8 @@ public final class AuditModule implements ServerModule {
             opened.start();
             log = opened;
             Auditor auditor = new Auditor(opened, limiter, settings.changes());
-            core.gate().add(auditor);
-            core.gate().record(auditor);
+            core.authorizer().add(auditor);
+            core.authorizer().record(auditor);
         });
     }
 

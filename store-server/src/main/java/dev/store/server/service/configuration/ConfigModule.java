@@ -3,8 +3,8 @@ package dev.store.server.service.configuration;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ContentTrees;
@@ -40,7 +40,7 @@ public final class ConfigModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         ResponseHeaders headers = core.headers();
         Records records = core.records();
         ConfigParts parts = new ConfigParts(
@@ -49,9 +49,9 @@ public final class ConfigModule implements ServerModule {
                 headers,
                 core.reads().pool(),
                 new Mutations(records),
-                new Judge(view, rules, core.gate()),
+                new Judge(view, rules, core.authorizer()),
                 new Ages(view, core.reads(), System::currentTimeMillis),
-                core.gate());
+                core.authorizer());
         ReceiptSurvey survey =
                 new ReceiptSurvey(core.replica(), records, view, subscriptions, core.members()::channel, SURVEY);
         SubscriberParts subscribers = new SubscriberParts(
@@ -79,7 +79,7 @@ public final class ConfigModule implements ServerModule {
     }
 
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         stop();
     }
 

@@ -5,8 +5,8 @@ import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.NewestLevel;
@@ -42,7 +42,7 @@ public final class DiscoveryModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         Registry registry = new Registry(core.replica(), core.records(), view);
         CheckRules checks = new CheckRules(core.settings().checks());
         UpgradeRules upgrade =
@@ -56,7 +56,7 @@ public final class DiscoveryModule implements ServerModule {
                     checks.check(instance);
                     return upgrade.check(instance);
                 },
-                core.gate());
+                core.authorizer());
         ports.grpc()
                 .add(service.bound(
                         watches,
@@ -64,7 +64,7 @@ public final class DiscoveryModule implements ServerModule {
                         core.quotas()));
     }
 
-    private void startJobs(Core core, Registry registry) {
+    private void startJobs(ServerContext core, Registry registry) {
         NodeThreads threads = core.threads();
         Reaper reaper = new Reaper(core.replica(), registry, System::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
@@ -84,7 +84,7 @@ public final class DiscoveryModule implements ServerModule {
     }
 
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         watches.endAll(cause);
     }
 

@@ -5,8 +5,8 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.memory.MemoryUse;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.watch.WatchLimits;
 import dev.store.server.settings.LimitsSettings;
@@ -23,13 +23,13 @@ public final class KvModule implements ServerModule {
     private volatile @Nullable WatchService watch;
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         replica = core.replica();
         LimitsSettings limits = core.settings().limits();
         WatchService watches = new WatchService(
                 core.replica().watchHub(),
                 new WatchLimits(
-                        limits.watchesPerStream(), limits.watchesPerMember(), core.gate(), core.quotas()::watch),
+                        limits.watchesPerStream(), limits.watchesPerMember(), core.authorizer(), core.quotas()::watch),
                 core.threads().watches());
         watch = watches;
         RangeStreams ranges =
@@ -41,7 +41,7 @@ public final class KvModule implements ServerModule {
                         core.replica(),
                         core.reads(),
                         core.headers(),
-                        new LeaseAuthorizer(core.replica(), core.reads(), core.gate())));
+                        new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer())));
     }
 
     @Override
@@ -62,7 +62,7 @@ public final class KvModule implements ServerModule {
     }
 
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         stop();
     }
 

@@ -3,8 +3,8 @@ package dev.store.server.service.locks;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordView;
 import java.util.List;
@@ -25,12 +25,12 @@ public final class LockModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         Waits waits = new Waits(core.threads().timer());
         LockParts parts = new LockParts(
                 core.records(),
                 core.replica(),
-                new LeaseAuthorizer(core.replica(), core.reads(), core.gate()),
+                new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()),
                 core.headers(),
                 queues,
                 gatherings,
@@ -50,7 +50,7 @@ public final class LockModule implements ServerModule {
      * member.
      */
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         Open callers = open;
         if (callers != null) {
             callers.waits.endAll(cause);

@@ -1,7 +1,7 @@
 package dev.store.server.service.quota;
 
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.quota.QuotaView;
 import dev.store.server.core.records.RecordView;
@@ -17,7 +17,7 @@ public final class QuotaModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
+    public void open(ServerContext core, Ports ports) {
         view.tell(core.quotas());
         ports.grpc().add(new QuotaService(core));
     }

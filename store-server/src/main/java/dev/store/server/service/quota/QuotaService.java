@@ -23,7 +23,7 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.quota.Uses;
 import dev.store.server.core.read.BulkReads;
 import dev.store.server.core.records.RecordCommand;
@@ -54,8 +54,8 @@ final class QuotaService implements BindableService {
     private final ResponseHeaders headers;
     private final Uses uses;
 
-    QuotaService(Core core) {
-        gate = core.gate();
+    QuotaService(ServerContext core) {
+        gate = core.authorizer();
         records = core.records();
         reads = new BulkReads(core.reads());
         headers = core.headers();

@@ -2,8 +2,8 @@ package dev.store.server.service.traffic;
 
 import dev.store.api.error.StoreException;
 import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.module.Core;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordView;
@@ -41,8 +41,8 @@ public final class TrafficModule implements ServerModule {
     }
 
     @Override
-    public void open(Core core, Ports ports) {
-        Explainer explainer = new Explainer(rule, policies, services, core.gate());
+    public void open(ServerContext core, Ports ports) {
+        Explainer explainer = new Explainer(rule, policies, services, core.authorizer());
         ports.grpc()
                 .add(new TrafficService(policies, core.records(), core.headers(), explainer, watches, core.quotas())
                         .bound());
@@ -55,7 +55,7 @@ public final class TrafficModule implements ServerModule {
     }
 
     @Override
-    public void cutOff(StoreException cause) {
+    public void onLeaderLost(StoreException cause) {
         watches.endAll(cause);
     }
 

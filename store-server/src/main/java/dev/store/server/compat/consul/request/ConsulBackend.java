@@ -27,7 +27,7 @@ import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.core.auth.VisibleLeases;
 import dev.store.server.core.http.AdapterCalls;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.KnownInstance;
 import dev.store.server.core.records.KnownService;
@@ -63,12 +63,12 @@ public final class ConsulBackend {
             .build();
 
     private final AdapterCalls calls;
-    private final Core core;
+    private final ServerContext core;
     private final KnownServices services;
     private final NewestLevel level;
     private final DeregisteredIds deregistered = new DeregisteredIds();
 
-    public ConsulBackend(AdapterCalls calls, Core core, KnownServices services) {
+    public ConsulBackend(AdapterCalls calls, ServerContext core, KnownServices services) {
         this.calls = calls;
         this.core = core;
         this.services = services;
@@ -86,7 +86,7 @@ public final class ConsulBackend {
 
     /** The caller's permissions. This checks none, so the route must go on to make an authorized call. */
     public CompletableFuture<ConsulPermissions> permissions(ConsulRequest request) {
-        if (core.gate().table().mode() == AccessMode.ACCESS_MODE_OFF) {
+        if (core.authorizer().table().mode() == AccessMode.ACCESS_MODE_OFF) {
             Caller anonymous = Caller.anonymous(request.callerAddress(), Caller.STORE).in(request.namespace());
             return CompletableFuture.completedFuture(new ConsulPermissions(anonymous, PermissionSet.ALL, PermissionSet.ALL));
         }
@@ -119,7 +119,7 @@ public final class ConsulBackend {
         }
         String namespace = namespace(request);
         return authorize(request, (permissions, caller) -> {
-            LeaseAccess access = LeaseAccess.of(core.gate().table(), caller.principal(), permissions);
+            LeaseAccess access = LeaseAccess.of(core.authorizer().table(), caller.principal(), permissions);
             for (SessionId session : sessions) {
                 LeaseState lease = core.replica().lease(session.lease()).orElse(null);
                 if (lease != null && lease.namespace().equals(namespace) && access.isForeign(lease)) {
@@ -135,7 +135,7 @@ public final class ConsulBackend {
 
     private CompletableFuture<ConsulPermissions> permissions(ConsulRequest request, CompletableFuture<Caller> sender) {
         return request.onEventLoop(sender).thenApply(admitted -> {
-            AccessTable table = core.gate().table();
+            AccessTable table = core.authorizer().table();
             Caller caller = admitted.in(request.namespace());
             PermissionSet granted = table.mode() == AccessMode.ACCESS_MODE_OFF ? PermissionSet.ALL : table.permissions(caller);
             return new ConsulPermissions(caller, granted, table.effectivePermissions(caller));

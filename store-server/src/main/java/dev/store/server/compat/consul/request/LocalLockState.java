@@ -21,7 +21,7 @@ import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.KeyState;
 import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.compat.consul.model.TreeDeletion;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.settings.ConsulSettings;
 import java.time.Duration;
@@ -47,9 +47,9 @@ public final class LocalLockState {
     /** A shorter lock delay is over before a client can send its next request to Consul. */
     private static final Duration IMMEDIATE = Duration.ofMillis(20);
 
-    private final Core core;
+    private final ServerContext core;
 
-    public LocalLockState(Core core) {
+    public LocalLockState(ServerContext core) {
         this.core = core;
     }
 

@@ -15,7 +15,7 @@ import dev.store.server.compat.consul.model.NodeHealth;
 import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.compat.consul.model.SessionRecord;
 import dev.store.server.compat.consul.request.LocalLockState;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.KnownServices;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class SessionInvalidator {
     private static final Logger LOG = LoggerFactory.getLogger(SessionInvalidator.class);
     private static final int SESSIONS_IN_FLIGHT = 32;
 
-    private final Core core;
+    private final ServerContext core;
     private final KnownServices services;
     private final LocalLockState member;
 
@@ -42,7 +42,7 @@ public final class SessionInvalidator {
 
     private record Failed(Watched watched, String reason) {}
 
-    public SessionInvalidator(Core core, KnownServices services, LocalLockState member) {
+    public SessionInvalidator(ServerContext core, KnownServices services, LocalLockState member) {
         this.core = core;
         this.services = services;
         this.member = member;

@@ -1,7 +1,7 @@
 package dev.store.server.compat.consul.session;
 
 import dev.store.raft.lease.LeaseState;
-import dev.store.server.core.module.Core;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.KnownServices;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class SessionMonitor implements KnownServices.Changes {
     /** After this time, a Raft follower leaves a change to the leader. */
     private static final Duration FOLLOWER_RETENTION = Duration.ofSeconds(10);
 
-    private final Core core;
+    private final ServerContext core;
     private final SessionInvalidator invalidator;
 
     /** When each namespace last changed, if no pass has started since. */
@@ -45,7 +45,7 @@ public final class SessionMonitor implements KnownServices.Changes {
         private boolean started;
     }
 
-    public SessionMonitor(Core core, SessionInvalidator invalidator) {
+    public SessionMonitor(ServerContext core, SessionInvalidator invalidator) {
         this.core = core;
         this.invalidator = invalidator;
     }

@@ -21,7 +21,7 @@ import java.time.Duration;
  *
  * @param settings the node's settings
  * @param replica the keyspace and the member's Raft state
- * @param gate the authorizer
+ * @param authorizer the authorizer
  * @param accounts the users, roles and tokens
  * @param quotas the namespace quotas
  * @param headers builds response headers
@@ -29,13 +29,13 @@ import java.time.Duration;
  * @param records commits records and waits for views
  * @param members the clients for calls to other members
  * @param snapshots streams snapshots of the whole state
- * @param figures adds process-level information to status responses
+ * @param statusReporter adds process-level information to status responses
  * @param threads the thread pools and the timer
  */
-public record Core(
+public record ServerContext(
         ServerSettings settings,
         Replica replica,
-        Authorizer gate,
+        Authorizer authorizer,
         Accounts accounts,
         Quotas quotas,
         ResponseHeaders headers,
@@ -43,7 +43,7 @@ public record Core(
         Records records,
         GrpcMembers members,
         SnapshotStreams snapshots,
-        NodeStatusReporter figures,
+        NodeStatusReporter statusReporter,
         NodeThreads threads) {
     /**
      * Runs a periodic job on the timer thread, but only while this member is the leader and is ready. The job must not block.
