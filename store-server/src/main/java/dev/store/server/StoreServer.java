@@ -28,10 +28,10 @@ import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.peer.ClusterGuard;
 import dev.store.server.core.peer.ForwardingService;
 import dev.store.server.core.peer.GrpcMembers;
-import dev.store.server.core.peer.MemberProof;
+import dev.store.server.core.peer.MemberSecret;
 import dev.store.server.core.peer.MemberService;
-import dev.store.server.core.peer.VoucherService;
-import dev.store.server.core.peer.Vouching;
+import dev.store.server.core.peer.PeerCallbackAuthenticator;
+import dev.store.server.core.peer.PeerCallbackService;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.read.Reads;
@@ -109,8 +109,8 @@ public final class StoreServer implements AutoCloseable {
         if (tls != null) {
             grpc.enableTls(tls);
         }
-        grpc.addInternal(new VoucherService(members.guard()))
-                .checkMembers(new Vouching(() -> needsPeerCallback(authorizer), this::member));
+        grpc.addInternal(new PeerCallbackService(members.guard()))
+                .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
         ServerContext core = core(authorizer, metrics(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls);
         routes.add(metrics(core, grpc, tls)).add(new ScrapeTargets());
@@ -203,7 +203,7 @@ public final class StoreServer implements AutoCloseable {
                 modules.stream().flatMap(module -> module.views().stream()).toList(),
                 failure -> fatal.fatal("an in-memory view failed", failure));
         ReplicaStarter starter = new RatisStarter(fatal, threads.background(), feed);
-        String secret = MemberProof.of(settings.node().data());
+        String secret = MemberSecret.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),
                 new ClusterGuard(settings.cluster().id(), settings.node().name(), secret),
@@ -212,7 +212,7 @@ public final class StoreServer implements AutoCloseable {
         Replica replica = null;
         try {
             replica = starter.start(settings, members);
-            MemberProof.keep(settings.node().data(), secret);
+            MemberSecret.save(settings.node().data(), secret);
             return new StoreServer(settings, threads, members, replica, feed, modules);
         } catch (IOException | RuntimeException e) {
             if (replica != null) {

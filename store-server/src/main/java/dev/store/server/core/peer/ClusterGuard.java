@@ -16,40 +16,40 @@ import java.util.concurrent.Executor;
 /**
  * Adds the cluster id to outgoing peer calls, and rejects incoming calls from another cluster. If an address is
  * reassigned to another cluster, a follower must not forward its writes to that cluster's leader. Outgoing calls also
- * carry the member's name and the secret that {@link Vouching} verifies.
+ * carry the member's name and the secret that {@link PeerCallbackAuthenticator} verifies.
  */
 public final class ClusterGuard extends CallCredentials implements ServerInterceptor {
     private static final Metadata.Key<String> CLUSTER =
             Metadata.Key.of("store-cluster", Metadata.ASCII_STRING_MARSHALLER);
 
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("store-member", Metadata.ASCII_STRING_MARSHALLER);
-    static final Metadata.Key<String> PROOF = Metadata.Key.of("store-proof", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> SECRET = Metadata.Key.of("store-proof", Metadata.ASCII_STRING_MARSHALLER);
 
     private final String cluster;
     private final String member;
-    private final String proof;
+    private final String secret;
 
     /**
      * @param member the name of this member
      */
     public ClusterGuard(UUID cluster, String member) {
-        this(cluster, member, MemberProof.random());
+        this(cluster, member, MemberSecret.random());
     }
 
-    /** Creates a guard with the {@link MemberProof} of a data directory. */
-    public ClusterGuard(UUID cluster, String member, String proof) {
+    /** Creates a guard with the {@link MemberSecret} of a data directory. */
+    public ClusterGuard(UUID cluster, String member, String secret) {
         this.cluster = cluster.toString();
         this.member = member;
-        this.proof = proof;
+        this.secret = secret;
     }
 
     /** Whether a hash is that of this member's secret. */
     boolean isOwn(byte[] proofHash) {
-        return MessageDigest.isEqual(proofHash, hash(proof));
+        return MessageDigest.isEqual(proofHash, hash(secret));
     }
 
-    static byte[] hash(String proof) {
-        return Hashing.sha256().hashString(proof, StandardCharsets.US_ASCII).asBytes();
+    static byte[] hash(String secret) {
+        return Hashing.sha256().hashString(secret, StandardCharsets.US_ASCII).asBytes();
     }
 
     @Override
@@ -57,7 +57,7 @@ public final class ClusterGuard extends CallCredentials implements ServerInterce
         Metadata headers = new Metadata();
         headers.put(CLUSTER, cluster);
         headers.put(MEMBER, member);
-        headers.put(PROOF, proof);
+        headers.put(SECRET, secret);
         applier.apply(headers);
     }
 

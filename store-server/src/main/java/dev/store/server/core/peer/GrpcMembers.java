@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC clients for calls to other members, with one connection per endpoint. */
 public final class GrpcMembers implements MemberClients, AutoCloseable {
     /** The largest result of a write, and the fields around it. */
-    private static final int MAX_ANSWER_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
+    private static final int MAX_RESPONSE_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
 
     private static final long KEEPALIVE_SECONDS = GrpcPort.PEER_PING_INTERVAL.toSeconds();
 
     private final EventLoopGroup eventLoops;
     private final ClusterGuard guard;
-    private final PeerSettings patience;
+    private final PeerSettings timeout;
     private final @Nullable NodeTls tls;
     private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
@@ -44,10 +44,10 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
      *
      * @param tls null if TLS is off
      */
-    public GrpcMembers(EventLoopGroup eventLoops, ClusterGuard guard, PeerSettings patience, @Nullable NodeTls tls) {
+    public GrpcMembers(EventLoopGroup eventLoops, ClusterGuard guard, PeerSettings timeout, @Nullable NodeTls tls) {
         this.eventLoops = eventLoops;
         this.guard = guard;
-        this.patience = patience;
+        this.timeout = timeout;
         this.tls = tls;
         if (tls != null) {
             // Calls in flight finish on the old connections.
@@ -110,7 +110,7 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
 
     private Peer peer(String clientEndpoint) {
         Peer peer = peers.computeIfAbsent(clientEndpoint, this::connect);
-        peer.redial.look();
+        peer.redial.beforeCall();
         return peer;
     }
 
@@ -118,8 +118,8 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
         ManagedChannel channel = dial(clientEndpoint);
         return new Peer(
                 channel,
-                new RemoteMember(clientEndpoint, channel, guard, patience, eventLoops.next()),
-                new Redial(channel, System::nanoTime));
+                new RemoteMember(clientEndpoint, channel, guard, timeout, eventLoops.next()),
+                new ReconnectPolicy(channel, System::nanoTime));
     }
 
     /** Returns a new channel to a member's client port, which the caller must shut down. */
@@ -132,7 +132,7 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
                 // The JVM's proxy settings are meant for identity providers and collectors, not for members.
                 .proxyDetector(address -> null)
                 .directExecutor()
-                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .disableRetry();
@@ -140,5 +140,5 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
         return (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
     }
 
-    private record Peer(ManagedChannel channel, RemoteMember calls, Redial redial) {}
+    private record Peer(ManagedChannel channel, RemoteMember calls, ReconnectPolicy redial) {}
 }

@@ -35,16 +35,16 @@ import java.util.function.UnaryOperator;
 /** The server side of the gRPC calls between members. */
 public final class MemberService extends MemberGrpc.MemberImplBase {
     private final MemberCalls calls;
-    private final UnaryOperator<StatusResponse> figures;
+    private final UnaryOperator<StatusResponse> completeStatus;
 
     /**
      * Creates the service.
      *
-     * @param figures adds process-level information to a status response
+     * @param completeStatus adds process-level information to a status response
      */
-    public MemberService(MemberCalls calls, UnaryOperator<StatusResponse> figures) {
+    public MemberService(MemberCalls calls, UnaryOperator<StatusResponse> completeStatus) {
         this.calls = calls;
-        this.figures = figures;
+        this.completeStatus = completeStatus;
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
         // Members of older versions expect the Raft peer id in the field where clients get the member name.
         UnaryResponses.respond(call, () -> calls.status()
-                .thenCombine(calls.currentTerm(), (status, standing) -> figures.apply(status).toBuilder()
+                .thenCombine(calls.currentTerm(), (status, standing) -> completeStatus.apply(status).toBuilder()
                         .setName(standing.member())
                         .build()));
     }

@@ -64,11 +64,11 @@ final class RemoteMember implements MemberCalls {
     RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings timeouts, EventLoop loop) {
         this.endpoint = endpoint;
         this.stub = MemberGrpc.newFutureStub(channel)
-                .withInterceptors(new OwnContext())
+                .withInterceptors(new DetachedContextInterceptor())
                 .withCallCredentials(guard);
         this.timeouts = timeouts;
         ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
-                .withInterceptors(new OwnContext())
+                .withInterceptors(new DetachedContextInterceptor())
                 .withCallCredentials(guard);
         this.writes = new Forwarder(() ->
                 new ForwardingStream(endpoint, streams, loop, timeouts.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN));
@@ -120,14 +120,14 @@ final class RemoteMember implements MemberCalls {
     public CompletableFuture<FollowerStatus> followerStatus() {
         return reading(
                 within(timeouts.readTimeout()).following(FollowingRequest.getDefaultInstance()),
-                answer -> new FollowerStatus(
-                        answer.getMember(),
-                        answer.getTerm(),
-                        answer.getLeader(),
-                        answer.getSilentMs(),
-                        answer.getLastTerm(),
-                        answer.getLastIndex(),
-                        answer.getMayStartEmptyList()));
+                response -> new FollowerStatus(
+                        response.getMember(),
+                        response.getTerm(),
+                        response.getLeader(),
+                        response.getSilentMs(),
+                        response.getLastTerm(),
+                        response.getLastIndex(),
+                        response.getMayStartEmptyList()));
     }
 
     @Override
@@ -150,7 +150,7 @@ final class RemoteMember implements MemberCalls {
 
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change) {
-        CompletableFuture<Boolean> done = changing(within(CHANGE_TIMEOUT).changeMembership(change), answer -> true);
+        CompletableFuture<Boolean> done = changing(within(CHANGE_TIMEOUT).changeMembership(change), response -> true);
         return done.thenAccept(ok -> {});
     }
 
@@ -180,20 +180,20 @@ final class RemoteMember implements MemberCalls {
         return stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private <A, T> CompletableFuture<T> changing(ListenableFuture<A> call, Function<A, T> answer) {
-        return future(call, answer, ErrorCode.OUTCOME_UNKNOWN);
+    private <A, T> CompletableFuture<T> changing(ListenableFuture<A> call, Function<A, T> response) {
+        return future(call, response, ErrorCode.OUTCOME_UNKNOWN);
     }
 
-    private <A, T> CompletableFuture<T> reading(ListenableFuture<A> call, Function<A, T> answer) {
-        return future(call, answer, ErrorCode.UNREACHABLE);
+    private <A, T> CompletableFuture<T> reading(ListenableFuture<A> call, Function<A, T> response) {
+        return future(call, response, ErrorCode.UNREACHABLE);
     }
 
-    private <A, T> CompletableFuture<T> future(ListenableFuture<A> call, Function<A, T> answer, ErrorCode ifLost) {
+    private <A, T> CompletableFuture<T> future(ListenableFuture<A> call, Function<A, T> response, ErrorCode ifLost) {
         CompletableFuture<T> future = new CompletableFuture<>();
         FutureCallback<A> callback = new FutureCallback<>() {
             @Override
             public void onSuccess(@Nullable A result) {
-                future.complete(answer.apply(Objects.requireNonNull(result, "result")));
+                future.complete(response.apply(Objects.requireNonNull(result, "result")));
             }
 
             @Override

@@ -69,7 +69,7 @@ class EncryptedClusterTest {
     private static final List<String> MEMBERS = List.of("n1.member.store", "n2.member.store", "n3.member.store");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestAuthority authority;
     private static TestAuthority strangers;
@@ -77,13 +77,13 @@ class EncryptedClusterTest {
 
     @BeforeAll
     static void start() throws IOException {
-        authority = new TestAuthority(folder, "ca");
-        strangers = new TestAuthority(Files.createDirectory(folder.resolve("strangers")), "ca");
+        authority = new TestAuthority(directory, "ca");
+        strangers = new TestAuthority(Files.createDirectory(directory.resolve("strangers")), "ca");
         authority.write("node", "CN=node", MEMBERS);
         authority.revoke("ca.crl");
         Map<String, String> settings = authority.settings("node", "require");
-        settings.put("tls.revocations", folder.resolve("ca.crl").toString());
-        cluster = TestCluster.start(folder, 3, settings);
+        settings.put("tls.revocations", directory.resolve("ca.crl").toString());
+        cluster = TestCluster.start(directory, 3, settings);
     }
 
     @AfterAll
@@ -93,7 +93,7 @@ class EncryptedClusterTest {
 
     private static ManagedChannel dial(@Nullable X509Bundle certificate) throws Exception {
         SslContextBuilder tls = GrpcSslContexts.forClient()
-                .trustManager(folder.resolve("ca.crt").toFile());
+                .trustManager(directory.resolve("ca.crt").toFile());
         if (certificate != null) {
             tls.keyManager(certificate.toKeyManagerFactory());
         }
@@ -127,7 +127,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void clientsAreServedAndToldHowLongTheCertificatesLast() throws Exception {
+    void clientsAreServedAndStatusShowsCertificateExpiry() throws Exception {
         ManagedChannel channel = dial(null);
         try {
             assertThat(put(channel)).isPositive();
@@ -207,7 +207,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void whoComesWithoutIsToldWhyHeIsRefused() throws Exception {
+    void plainTextIsRejectedWithAReason() throws Exception {
         assertThatThrownBy(() -> cluster.leader().kv().put(PutRequest.getDefaultInstance()))
                 .hasMessageContaining("this port takes only connections with TLS (tls.mode: require)");
         try (StoreClient client = StoreClient.builder()
@@ -217,15 +217,15 @@ class EncryptedClusterTest {
             assertThatThrownBy(() -> client.kv().put("a", "b").get())
                     .hasMessageContaining("takes only connections with TLS");
         }
-        var answer = HttpClient.newHttpClient()
+        var response = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(
                                         URI.create("http://" + cluster.leader().clientEndpoint() + "/health"))
                                 .version(HttpClient.Version.HTTP_1_1)
                                 .build(),
                         BodyHandlers.ofString());
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains("only connections with TLS");
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("only connections with TLS");
     }
 
     /** A client that offers HTTP/2 as well as HTTP/1.1 is not mistaken for a gRPC client. */
@@ -284,7 +284,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void nobodyButAMemberMakesTheCallsOfMembers() throws Exception {
+    void peerCallsNeedAMemberCertificate() throws Exception {
         X509Bundle alice = authority.issue("CN=alice", builder -> builder.addSanDnsName("alice.example"));
         X509Bundle member = authority.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"));
         X509Bundle rogue = strangers.issue("CN=n1", builder -> builder.addSanDnsName("n1.member.store"));
@@ -297,7 +297,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void nobodyButAMemberSpeaksToRaft() throws Exception {
+    void theRaftPortNeedsAMemberCertificate() throws Exception {
         assertThat(greetedByRaft(authority.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"))))
                 .isTrue();
         assertThat(greetedByRaft(authority.issue("CN=alice", builder -> builder.addSanDnsName("alice.example"))))
@@ -346,7 +346,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void whoConnectsAndSaysNothingStopsNobody() throws Exception {
+    void stalledHandshakesDoNotBlockOtherClients() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < 2_000; i++) {
@@ -411,7 +411,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void aRevokedCertificateEndsItsConnectionsAndOpensNoMore() throws Exception {
+    void aRevokedCertificateLosesItsConnectionsAndOpensNoMore() throws Exception {
         X509Bundle mallory = authority.issue("CN=mallory", builder -> builder);
         ManagedChannel open = dial(mallory);
         try {

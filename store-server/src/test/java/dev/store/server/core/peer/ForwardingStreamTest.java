@@ -108,7 +108,7 @@ class ForwardingStreamTest {
     }
 
     @Test
-    void aDrainingServerAnswersWhatItHasAndThenTerminates() throws Exception {
+    void aDrainingServerFinishesItsRequestsAndThenTerminates() throws Exception {
         ForwardingStream stream = open(service, LONG);
         CompletableFuture<CommandResult> result = forward(stream, 1).get(0);
 

@@ -45,14 +45,14 @@ class RemoteMemberTest {
     private static final UUID CLUSTER = UUID.nameUUIDFromBytes(new byte[] {1});
     private static final UUID OTHER_CLUSTER = UUID.nameUUIDFromBytes(new byte[] {2});
     private static final MemberTerm ASKER = new MemberTerm("n3", 12);
-    private static final PeerSettings PATIENCE =
+    private static final PeerSettings TIMEOUT =
             new PeerSettings(Duration.ofSeconds(20), Duration.ofSeconds(20), Duration.ofSeconds(20));
-    private static final PeerSettings LITTLE_PATIENCE =
+    private static final PeerSettings LITTLE_TIMEOUT =
             new PeerSettings(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1));
 
     private final EventLoops loops = new EventLoops();
-    private final Answering leader = new Answering();
-    private final GrpcMembers members = new GrpcMembers(loops.group(), new ClusterGuard(CLUSTER, "n1"), PATIENCE, null);
+    private final FakeMember leader = new FakeMember();
+    private final GrpcMembers members = new GrpcMembers(loops.group(), new ClusterGuard(CLUSTER, "n1"), TIMEOUT, null);
     private Server server;
     private String endpoint;
 
@@ -81,13 +81,13 @@ class RemoteMemberTest {
         Context.CancellableContext client = Context.current().withCancellation();
         client.cancel(null);
 
-        CompletableFuture<Long> answer = client.call(() -> remote.readIndex(ASKER));
+        CompletableFuture<Long> response = client.call(() -> remote.readIndex(ASKER));
 
-        assertThat(answer.join()).isEqualTo(41);
+        assertThat(response.join()).isEqualTo(41);
     }
 
     @Test
-    void everyCallReachesTheOtherMemberAndItsAnswerComesBack() {
+    void everyCallReachesTheOtherMemberAndReturnsItsResponse() {
         MemberCalls remote = members.at(endpoint);
         Command command = Command.newBuilder().setNamespace("ns").build();
 
@@ -134,10 +134,10 @@ class RemoteMemberTest {
     }
 
     @Test
-    void aProposalWithoutAnAnswerInTimeMayHaveBeenApplied() {
+    void aProposalThatTimesOutMayHaveBeenApplied() {
         leader.hangs = true;
         try (GrpcMembers hasty =
-                new GrpcMembers(loops.group(), new ClusterGuard(CLUSTER, "n1"), LITTLE_PATIENCE, null)) {
+                new GrpcMembers(loops.group(), new ClusterGuard(CLUSTER, "n1"), LITTLE_TIMEOUT, null)) {
             MemberCalls remote = hasty.at(endpoint);
 
             assertThat(failure(remote.propose(Command.getDefaultInstance())).code())
@@ -159,7 +159,7 @@ class RemoteMemberTest {
     @Test
     void aMemberOfAnotherClusterIsRefused() {
         try (GrpcMembers strangers =
-                new GrpcMembers(loops.group(), new ClusterGuard(OTHER_CLUSTER, "n1"), PATIENCE, null)) {
+                new GrpcMembers(loops.group(), new ClusterGuard(OTHER_CLUSTER, "n1"), TIMEOUT, null)) {
             StoreException failure = failure(strangers.at(endpoint).propose(Command.getDefaultInstance()));
 
             assertThat(failure.code()).isEqualTo(ErrorCode.UNREACHABLE);
@@ -182,11 +182,11 @@ class RemoteMemberTest {
 
     private static StoreException failure(CompletableFuture<?> call) {
         assertThatThrownBy(call::join).isNotNull();
-        return GrpcErrors.fromGrpc(call.handle((answer, failure) -> failure).join());
+        return GrpcErrors.fromGrpc(call.handle((response, failure) -> failure).join());
     }
 
     /** A fake member whose responses the test sets. */
-    private static final class Answering implements MemberCalls {
+    private static final class FakeMember implements MemberCalls {
         private final CompletableFuture<Void> received = new CompletableFuture<>();
         private volatile @Nullable Command proposed;
         private volatile MembershipChange change = MembershipChange.getDefaultInstance();
@@ -194,7 +194,7 @@ class RemoteMemberTest {
         private volatile @Nullable StoreException failure;
         private volatile boolean hangs;
 
-        private <T> CompletableFuture<T> answer(T value) {
+        private <T> CompletableFuture<T> response(T value) {
             received.complete(null);
             if (hangs) {
                 return new CompletableFuture<>();
@@ -205,56 +205,56 @@ class RemoteMemberTest {
         @Override
         public CompletableFuture<CommandResult> propose(Command command) {
             proposed = command;
-            return answer(CommandResult.newBuilder().setRevision(7).build());
+            return response(CommandResult.newBuilder().setRevision(7).build());
         }
 
         @Override
         public CompletableFuture<Long> readIndex(MemberTerm standing) {
             asker = standing;
-            return answer(41L);
+            return response(41L);
         }
 
         @Override
         public CompletableFuture<MemberTerm> currentTerm() {
-            return answer(new MemberTerm("other", 9));
+            return response(new MemberTerm("other", 9));
         }
 
         @Override
         public CompletableFuture<FollowerStatus> followerStatus() {
-            return answer(new FollowerStatus("other", 9, "leader", 301, 8, 77));
+            return response(new FollowerStatus("other", 9, "leader", 301, 8, 77));
         }
 
         @Override
         public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
             KeepAliveReply.Builder reply = KeepAliveReply.newBuilder();
             leaseIds.forEach(id -> reply.addLeases(RenewedLease.newBuilder().setLeaseId(id)));
-            return answer(reply.build());
+            return response(reply.build());
         }
 
         @Override
         public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-            return answer(TimeToLiveReply.newBuilder().setRemainingMs(leaseId).build());
+            return response(TimeToLiveReply.newBuilder().setRemainingMs(leaseId).build());
         }
 
         @Override
         public CompletableFuture<Void> changeMembership(MembershipChange wanted) {
             change = wanted;
-            return answer(true).thenAccept(ok -> {});
+            return response(true).thenAccept(ok -> {});
         }
 
         @Override
         public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-            return answer(name);
+            return response(name);
         }
 
         @Override
         public CompletableFuture<StatusResponse> status() {
-            return answer(StatusResponse.newBuilder().setName("other").build());
+            return response(StatusResponse.newBuilder().setName("other").build());
         }
 
         @Override
         public CompletableFuture<StateHashes> stateHashes() {
-            return answer(StateHashes.getDefaultInstance());
+            return response(StateHashes.getDefaultInstance());
         }
     }
 }

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests peer authentication by callback, and the member secret. */
 @Timeout(120)
-class VouchingTest {
+class PeerCallbackAuthenticatorTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aMemberThatMovesIsKnownWhereRightsHoldWithoutTls() throws IOException {
-        try (TestCluster cluster = TestCluster.start(folder, 3, Map.of())) {
+    void aMemberThatMovesIsAuthenticatedWithoutTls() throws IOException {
+        try (TestCluster cluster = TestCluster.start(directory, 3, Map.of())) {
             TestCluster.Node follower = cluster.follower();
             TestRights.enforce(follower).token("forwarded", "reader");
 
@@ -34,13 +34,13 @@ class VouchingTest {
     }
 
     @Test
-    void aDamagedProofIsReplacedByOneThatOnlyTheOwnerReads() throws IOException {
-        Path file = Files.write(folder.resolve("proof"), new byte[64]);
+    void aDamagedSecretIsReplacedByAnOwnerOnlyFile() throws IOException {
+        Path file = Files.write(directory.resolve("proof"), new byte[64]);
 
-        String proof = MemberProof.of(folder);
-        MemberProof.keep(folder, proof);
+        String proof = MemberSecret.of(directory);
+        MemberSecret.save(directory, proof);
 
-        assertThat(MemberProof.of(folder)).isEqualTo(proof).matches("[0-9a-f]{64}");
+        assertThat(MemberSecret.of(directory)).isEqualTo(proof).matches("[0-9a-f]{64}");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A call listener that buffers events until the call's handler is started. The buffer stays small, because no messages
  * have been requested yet.
  */
-final class HeldCall<Q> extends ServerCall.Listener<Q> {
+final class BufferedCallListener<Q> extends ServerCall.Listener<Q> {
     private final List<Consumer<ServerCall.Listener<Q>>> held = new ArrayList<>();
     private ServerCall.@Nullable Listener<Q> served;
 

@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor;
  * call together with that client call, although several clients may be waiting for its response. Its callbacks would
  * also run in the cancelled context, so their own calls would be cancelled immediately.
  */
-final class OwnContext implements ClientInterceptor {
+final class DetachedContextInterceptor implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         Context before = Context.ROOT.attach();

@@ -29,19 +29,19 @@ import org.jspecify.annotations.Nullable;
  * because they act with the permissions of whichever principal they name.
  *
  * <p>The caller claims a member name and sends a secret. This interceptor calls that member at its registered address,
- * and asks whether the secret is its own. Each {@link MemberProof} is verified only once.
+ * and asks whether the secret is its own. Each {@link MemberSecret} is verified only once.
  */
-public final class Vouching implements ServerInterceptor {
-    private static final int PATIENCE_SECONDS = 5;
+public final class PeerCallbackAuthenticator implements ServerInterceptor {
+    private static final int TIMEOUT_SECONDS = 5;
     /** The maximum number of concurrent callbacks. A cluster has fewer members than this. */
-    private static final int MOST = 64;
+    private static final int MAX_CALLBACKS = 64;
 
     private final BooleanSupplier needed;
     private final Function<String, @Nullable Channel> members;
     /** The verified secret of each member. */
-    private final Map<String, String> believed = new ConcurrentHashMap<>();
+    private final Map<String, String> verified = new ConcurrentHashMap<>();
 
-    private final Semaphore room = new Semaphore(MOST);
+    private final Semaphore room = new Semaphore(MAX_CALLBACKS);
 
     /**
      * Creates the interceptor.
@@ -49,7 +49,7 @@ public final class Vouching implements ServerInterceptor {
      * @param needed whether peers must be authenticated and TLS does not do it
      * @param members returns a channel to the member with a name; null if there is no such member
      */
-    public Vouching(BooleanSupplier needed, Function<String, @Nullable Channel> members) {
+    public PeerCallbackAuthenticator(BooleanSupplier needed, Function<String, @Nullable Channel> members) {
         this.needed = needed;
         this.members = members;
     }
@@ -62,28 +62,28 @@ public final class Vouching implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         String member = headers.get(ClusterGuard.MEMBER);
-        String proof = headers.get(ClusterGuard.PROOF);
-        if (member != null && proof != null && proof.equals(believed.get(member))) {
+        String secret = headers.get(ClusterGuard.SECRET);
+        if (member != null && secret != null && secret.equals(verified.get(member))) {
             return next.startCall(call, headers);
         }
-        Channel itself = member == null || proof == null ? null : members.apply(member);
+        Channel itself = member == null || secret == null ? null : members.apply(member);
         if (itself == null || !room.tryAcquire()) {
             throw refused(member);
         }
-        HeldCall<Q> held = new HeldCall<>();
+        BufferedCallListener<Q> held = new BufferedCallListener<>();
         VouchRequest question = VouchRequest.newBuilder()
-                .setProofHash(ByteString.copyFrom(ClusterGuard.hash(proof)))
+                .setProofHash(ByteString.copyFrom(ClusterGuard.hash(secret)))
                 .build();
         Futures.addCallback(
                 VoucherGrpc.newFutureStub(itself)
-                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .vouch(question),
                 new FutureCallback<VouchResponse>() {
                     @Override
-                    public void onSuccess(@Nullable VouchResponse answer) {
+                    public void onSuccess(@Nullable VouchResponse response) {
                         room.release();
-                        if (answer != null && answer.getOwn()) {
-                            believed.put(member, proof);
+                        if (response != null && response.getOwn()) {
+                            verified.put(member, secret);
                             held.serve(next.startCall(call, headers));
                         } else {
                             refuse(call, refused(member));

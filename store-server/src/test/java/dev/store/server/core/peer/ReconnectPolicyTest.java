@@ -12,31 +12,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a peer channel reconnects. */
-class RedialTest {
+class ReconnectPolicyTest {
     private final AtomicLong now = new AtomicLong(1);
     private final FakeChannel channel = new FakeChannel();
-    private final Redial redial = new Redial(channel, now::get);
+    private final ReconnectPolicy redial = new ReconnectPolicy(channel, now::get);
 
     @Test
-    void aMemberThatDidNotAnswerIsDialedAgainAtTheNextCallButNotAtEachOne() {
+    void callsResetTheBackoffAtALimitedRate() {
         channel.state = ConnectivityState.TRANSIENT_FAILURE;
-        now.addAndGet(Redial.PAUSE_NANOS);
+        now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
 
-        redial.look();
-        redial.look();
+        redial.beforeCall();
+        redial.beforeCall();
         assertThat(channel.dialed).isEqualTo(1);
 
-        now.addAndGet(Redial.PAUSE_NANOS);
-        redial.look();
+        now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
+        redial.beforeCall();
         assertThat(channel.dialed).isEqualTo(2);
     }
 
     @Test
-    void aConnectionThatStandsIsLeftAlone() {
+    void anEstablishedConnectionIsLeftAlone() {
         channel.state = ConnectivityState.READY;
-        now.addAndGet(Redial.PAUSE_NANOS);
+        now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
 
-        redial.look();
+        redial.beforeCall();
 
         assertThat(channel.dialed).isZero();
     }
@@ -44,14 +44,14 @@ class RedialTest {
     @Test
     void aConnectionAttemptThatHangsIsStartedAfresh() {
         channel.state = ConnectivityState.CONNECTING;
-        redial.look();
-        now.addAndGet(Redial.CONNECT_TIMEOUT_NANOS - 1);
-        redial.look();
+        redial.beforeCall();
+        now.addAndGet(ReconnectPolicy.CONNECT_TIMEOUT_NANOS - 1);
+        redial.beforeCall();
         assertThat(channel.restarted).isZero();
 
-        now.addAndGet(Redial.PAUSE_NANOS);
-        redial.look();
-        redial.look();
+        now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
+        redial.beforeCall();
+        redial.beforeCall();
 
         assertThat(channel.restarted).isEqualTo(1);
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It also aborts a connection attempt that hangs. gRPC waits without a limit for a peer that accepts a connection
  * and never responds, and does not resolve its name again meanwhile.
  */
-final class Redial {
+final class ReconnectPolicy {
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -26,14 +26,14 @@ final class Redial {
     /** Since when calls have found the channel without a connection; null while it has one. */
     private volatile @Nullable Long unconnectedSince;
 
-    Redial(ManagedChannel channel, LongSupplier nanoTime) {
+    ReconnectPolicy(ManagedChannel channel, LongSupplier nanoTime) {
         this.channel = channel;
         this.nanoTime = nanoTime;
         this.lastAt = new AtomicLong(nanoTime.getAsLong());
     }
 
     /** Call this before each call. */
-    void look() {
+    void beforeCall() {
         ConnectivityState state = channel.getState(false);
         Long since = unconnectedSince;
         if (state != ConnectivityState.TRANSIENT_FAILURE && state != ConnectivityState.CONNECTING) {

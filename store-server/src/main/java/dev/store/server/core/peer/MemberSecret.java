@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The random secret that a member sends with its peer calls, for {@link Vouching}. It is stored in the data directory.
+ * The random secret that a member sends with its peer calls, for {@link PeerCallbackAuthenticator}. It is stored in the data directory.
  * After a member moves to a new address, its peers cannot call it back, and recognize it only by the secret that they
  * verified at the old address.
  */
-public final class MemberProof {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberProof.class);
+public final class MemberSecret {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberSecret.class);
     private static final String FILE = "proof";
     private static final int BYTES = 32;
 
-    private MemberProof() {}
+    private MemberSecret() {}
 
     /** Generates a new secret. */
     static String random() {
@@ -30,8 +30,8 @@ public final class MemberProof {
     }
 
     /** Reads the secret of a data directory, or generates a new one if none can be read. */
-    public static String of(Path folder) {
-        Path file = folder.resolve(FILE);
+    public static String of(Path directory) {
+        Path file = directory.resolve(FILE);
         try {
             String kept = Files.size(file) == 2 * BYTES ? Files.readString(file, StandardCharsets.US_ASCII) : "";
             return kept.matches("[0-9a-f]+") ? kept : random();
@@ -44,15 +44,15 @@ public final class MemberProof {
      * Stores the secret in a data directory that this process has opened. A failure matters only if the member later
      * changes its address.
      */
-    public static void keep(Path folder, String proof) {
-        if (of(folder).equals(proof)) {
+    public static void save(Path directory, String secret) {
+        if (of(directory).equals(secret)) {
             return;
         }
-        Path file = folder.resolve(FILE);
+        Path file = directory.resolve(FILE);
         try {
             Files.deleteIfExists(file);
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(file, proof, StandardCharsets.US_ASCII);
+            Files.writeString(file, secret, StandardCharsets.US_ASCII);
         } catch (IOException e) {
             LOG.warn("cannot write {}: {}", file, e.toString());
         }

@@ -5,11 +5,11 @@ import dev.store.server.core.peer.v1.VouchResponse;
 import dev.store.server.core.peer.v1.VoucherGrpc;
 import io.grpc.stub.StreamObserver;
 
-/** Serves the callback of {@link Vouching}: tells another member whether a secret is this member's. */
-public final class VoucherService extends VoucherGrpc.VoucherImplBase {
+/** Serves the callback of {@link PeerCallbackAuthenticator}: tells another member whether a secret is this member's. */
+public final class PeerCallbackService extends VoucherGrpc.VoucherImplBase {
     private final ClusterGuard guard;
 
-    public VoucherService(ClusterGuard guard) {
+    public PeerCallbackService(ClusterGuard guard) {
         this.guard = guard;
     }
 
