@@ -23,11 +23,11 @@ public final class QuotaView implements RecordView {
 
     private final ViewMemory memory = ViewMemory.part("namespaces with limits", 100);
     private Map<String, Quota> all = new TreeMap<>();
-    private @Nullable Quotas told;
+    private @Nullable Quotas enforcer;
 
     /** Passes the current quotas, and every later change, to the enforcer. */
-    public synchronized void tell(Quotas quotas) {
-        told = quotas;
+    public synchronized void attach(Quotas quotas) {
+        enforcer = quotas;
         quotas.limit(Map.copyOf(all));
     }
 
@@ -83,8 +83,8 @@ public final class QuotaView implements RecordView {
 
     private synchronized void changed() {
         memory.holds((long) all.size() * RECORD_BYTES);
-        if (told != null) {
-            told.limit(Map.copyOf(all));
+        if (enforcer != null) {
+            enforcer.limit(Map.copyOf(all));
         }
     }
 

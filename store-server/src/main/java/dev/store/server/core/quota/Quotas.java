@@ -112,19 +112,19 @@ public final class Quotas implements AppliedListener {
             return null;
         }
         try {
-            return check(tenant, new Growth(namespace, command));
+            return check(tenant, new UsageGrowth(namespace, command));
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private @Nullable CompletableFuture<Void> check(Tenant tenant, Growth growth) {
+    private @Nullable CompletableFuture<Void> check(Tenant tenant, UsageGrowth growth) {
         if (!growth.isWrite()) {
             return null;
         }
-        tenant.demandRate();
+        tenant.requireWithinRate();
         if (growth.leases() > 0 && tenant.quota().getLeases() > 0) {
-            tenant.demandLeases(leases(tenant.namespace()), growth.leases());
+            tenant.requireRoomForLeases(leases(tenant.namespace()), growth.leases());
         }
         if (tenant.hasRoom(growth.atMost())) {
             return null;
@@ -134,7 +134,7 @@ public final class Quotas implements AppliedListener {
         return reads.open(LOCAL)
                 .thenCompose(view ->
                         reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
-                .thenAccept(tenant::demandRoom);
+                .thenAccept(tenant::requireRoom);
     }
 
     /** The number of leases per namespace. Namespaces without leases are omitted. */
@@ -176,10 +176,10 @@ public final class Quotas implements AppliedListener {
     }
 
     private void count(Tenant tenant) {
-        tenant.forget();
+        tenant.resetUsage();
         background.execute(() -> {
             try (KeyspaceView view = replica.view()) {
-                tenant.counted(Size.of(tenant.namespace(), view), view.revision());
+                tenant.counted(StorageUsage.of(tenant.namespace(), view), view.revision());
             } catch (StoreException e) {
                 // The keyspace is missing or being replaced. Installing the next snapshot triggers another count.
                 LOG.debug("could not count the usage of namespace {}: {}", tenant.namespace(), e.toString());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Tenant {
     private final String namespace;
     private final LongSupplier nanoClock;
-    private final ChangeRate rate;
+    private final WriteRateLimiter rate;
     private final AtomicInteger watches = new AtomicInteger();
     private volatile Quota quota;
 
@@ -23,7 +23,7 @@ final class Tenant {
      * The result of the last count plus all changes since; null until a count completes. Written while holding this
      * object's lock.
      */
-    private volatile @Nullable Size size;
+    private volatile @Nullable StorageUsage size;
 
     /** The changes since the running count began. The count may already include some of them. Guarded by this. */
     private List<Change> pending = new ArrayList<>();
@@ -31,13 +31,13 @@ final class Tenant {
     /** Changes up to this revision are included in the count. Guarded by this. */
     private long countedAt;
 
-    private record Change(long revision, Size more, Size less) {}
+    private record Change(long revision, StorageUsage more, StorageUsage less) {}
 
     Tenant(String namespace, Quota quota, LongSupplier nanoClock) {
         this.namespace = namespace;
         this.quota = quota;
         this.nanoClock = nanoClock;
-        this.rate = new ChangeRate(nanoClock.getAsLong());
+        this.rate = new WriteRateLimiter(nanoClock.getAsLong());
     }
 
     String namespace() {
@@ -54,7 +54,7 @@ final class Tenant {
 
     /** The storage usage; null while it is being counted. */
     @Nullable
-    Size size() {
+    StorageUsage size() {
         return size;
     }
 
@@ -69,9 +69,9 @@ final class Tenant {
 
     /** Applies a change to the usage. Runs on the apply thread. */
     synchronized void changed(KeyEvent event) {
-        Size more = Size.of(event.scopedKey(), event.current());
-        Size less = Size.of(event.scopedKey(), event.previous());
-        Size known = size;
+        StorageUsage more = StorageUsage.of(event.scopedKey(), event.current());
+        StorageUsage less = StorageUsage.of(event.scopedKey(), event.previous());
+        StorageUsage known = size;
         if (event.revision() <= countedAt) {
             return;
         }
@@ -83,15 +83,15 @@ final class Tenant {
     }
 
     /** Discards the usage before a new count. */
-    synchronized void forget() {
+    synchronized void resetUsage() {
         size = null;
         countedAt = 0;
         pending = new ArrayList<>();
     }
 
     /** Sets the usage that was counted at a revision, and adds the changes after it. */
-    synchronized void counted(Size all, long revision) {
-        Size known = all;
+    synchronized void counted(StorageUsage all, long revision) {
+        StorageUsage known = all;
         for (Change change : pending) {
             if (change.revision > revision) {
                 known = known.plus(change.more).minus(change.less);
@@ -104,9 +104,9 @@ final class Tenant {
     }
 
     /** Counts a write, and fails if the write rate exceeds the quota. */
-    void demandRate() {
+    void requireWithinRate() {
         long most = quota.getChangesPerSecond();
-        long retryAfterMs = rate.take(most, nanoClock.getAsLong());
+        long retryAfterMs = rate.tryAcquire(most, nanoClock.getAsLong());
         if (retryAfterMs > 0) {
             throw new StoreException(
                     ErrorCode.QUOTA_RATE,
@@ -118,31 +118,31 @@ final class Tenant {
     }
 
     /** Whether this much more fits into the quota. True while the usage is unknown. */
-    boolean hasRoom(Size more) {
-        Size known = size;
+    boolean hasRoom(StorageUsage more) {
+        StorageUsage known = size;
         return known == null
                 || (isWithin(known.keys() + more.keys(), quota.getKeys())
                         && isWithin(known.bytes() + more.bytes(), quota.getBytes()));
     }
 
     /** Fails if this much more exceeds the quota. A limit is checked only if the write adds to it. */
-    void demandRoom(Size more) {
-        Size known = size;
+    void requireRoom(StorageUsage more) {
+        StorageUsage known = size;
         if (known != null) {
-            demand("keys", known.keys(), more.keys(), quota.getKeys());
-            demand("bytes", known.bytes(), more.bytes(), quota.getBytes());
+            requireWithinLimit("keys", known.keys(), more.keys(), quota.getKeys());
+            requireWithinLimit("bytes", known.bytes(), more.bytes(), quota.getBytes());
         }
     }
 
-    void demandLeases(long used, long more) {
-        demand("leases", used, more, quota.getLeases());
+    void requireRoomForLeases(long used, long more) {
+        requireWithinLimit("leases", used, more, quota.getLeases());
     }
 
     /** Counts a watch, and returns the action that releases it. */
     Runnable watch() {
         int now = watches.incrementAndGet();
         try {
-            demand("watches", now - 1L, 1, quota.getWatches());
+            requireWithinLimit("watches", now - 1L, 1, quota.getWatches());
         } catch (StoreException e) {
             watches.decrementAndGet();
             throw e;
@@ -150,7 +150,7 @@ final class Tenant {
         return watches::decrementAndGet;
     }
 
-    private void demand(String what, long used, long more, long most) {
+    private void requireWithinLimit(String what, long used, long more, long most) {
         if (more > 0 && !isWithin(used + more, most)) {
             throw new StoreException(
                     ErrorCode.QUOTA_EXCEEDED,

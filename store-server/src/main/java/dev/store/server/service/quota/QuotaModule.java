@@ -18,7 +18,7 @@ public final class QuotaModule implements ServerModule {
 
     @Override
     public void open(ServerContext core, Ports ports) {
-        view.tell(core.quotas());
+        view.attach(core.quotas());
         ports.grpc().add(new QuotaService(core));
     }
 }

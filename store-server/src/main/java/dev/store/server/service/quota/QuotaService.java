@@ -24,7 +24,7 @@ import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.quota.Uses;
+import dev.store.server.core.quota.UsageReport;
 import dev.store.server.core.read.BulkReads;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
@@ -52,14 +52,14 @@ final class QuotaService implements BindableService {
     private final Records records;
     private final BulkReads reads;
     private final ResponseHeaders headers;
-    private final Uses uses;
+    private final UsageReport uses;
 
     QuotaService(ServerContext core) {
         gate = core.authorizer();
         records = core.records();
         reads = new BulkReads(core.reads());
         headers = core.headers();
-        uses = new Uses(core.quotas());
+        uses = new UsageReport(core.quotas());
     }
 
     @Override

@@ -66,14 +66,14 @@ class FullNamespaceTest extends OneNode {
     private static final ConfigKey ENTRY =
             ConfigKey.newBuilder().setGroup("g").setName("big.txt").build();
 
-    private TestRights rights;
+    private TestRights permissions;
     private Channel root;
     private String namespace;
 
     @BeforeEach
     void chooseNamespace() {
-        rights = TestRights.enforce(node());
-        root = rights.as("root");
+        permissions = TestRights.enforce(node());
+        root = permissions.as("root");
         namespace = "q" + Integer.toHexString(name().hashCode());
     }
 
@@ -216,7 +216,7 @@ class FullNamespaceTest extends OneNode {
     }
 
     @Test
-    void everyKindOfWatchIsCountedUntilItEnds() {
+    void everyKindOfWatchIsCountedUntilItCloses() {
         limit(Quota.newBuilder().setWatches(1));
 
         assertCounted(
@@ -252,7 +252,7 @@ class FullNamespaceTest extends OneNode {
         limit(Quota.newBuilder().setKeys(7));
         namespace = "secret";
         limit(Quota.newBuilder().setKeys(8));
-        rights.role(
+        permissions.role(
                         "team",
                         Grant.newBuilder()
                                 .setNamespace(own)
@@ -260,7 +260,7 @@ class FullNamespaceTest extends OneNode {
                                 .addActions(AccessAction.ACCESS_ACTION_WRITE)
                                 .build())
                 .token("team", "team");
-        var quotas = QuotasGrpc.newBlockingStub(rights.as("team"));
+        var quotas = QuotasGrpc.newBlockingStub(permissions.as("team"));
 
         assertThat(quotas.listQuotas(ListQuotasRequest.newBuilder().setAll(true).build())
                         .getNamespacesList())

@@ -78,27 +78,27 @@ class QuotasTest extends OneNode {
     @Test
     void noWatchIsOpenedPastTheLimit() throws InterruptedException {
         limit(Quota.newBuilder().setWatches(1));
-        BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
-        StreamObserver<WatchRequest> stream = node().watch().watch(into(answers));
+        BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
+        StreamObserver<WatchRequest> stream = node().watch().watch(into(responses));
 
         stream.onNext(watch(namespace(), 1));
-        assertThat(answers.take().hasCanceled()).isFalse();
+        assertThat(responses.take().hasCanceled()).isFalse();
         stream.onNext(watch(namespace(), 2));
-        assertThat(answers.take().getCanceled().getReason()).isEqualTo("QUOTA_EXCEEDED");
+        assertThat(responses.take().getCanceled().getReason()).isEqualTo("QUOTA_EXCEEDED");
         stream.onNext(watch(OTHER, 3));
-        assertThat(answers.take().hasCanceled()).isFalse();
+        assertThat(responses.take().hasCanceled()).isFalse();
 
         stream.onNext(WatchRequest.newBuilder()
                 .setCancel(WatchCancel.newBuilder().setWatchId(1))
                 .build());
-        assertThat(answers.take().getCanceled().getReason()).isEqualTo("CANCELED");
+        assertThat(responses.take().getCanceled().getReason()).isEqualTo("CANCELED");
         stream.onNext(watch(namespace(), 4));
-        assertThat(answers.take().hasCanceled()).isFalse();
+        assertThat(responses.take().hasCanceled()).isFalse();
         stream.onCompleted();
     }
 
     @Test
-    void changesThatComeTooFastAreToldWhenToComeAgain() {
+    void writesAboveTheRateFailWithARetryDelay() {
         limit(Quota.newBuilder().setChangesPerSecond(1));
         StoreException refused = null;
         while (refused == null) {
@@ -114,7 +114,7 @@ class QuotasTest extends OneNode {
     }
 
     @Test
-    void whatNamespacesHaveIsShownWithTheirLimits() {
+    void usageIsListedWithEachQuota() {
         put("a", 9);
         putIn(OTHER, "a", 9);
         limit(Quota.newBuilder().setKeys(7));
@@ -222,11 +222,11 @@ class QuotasTest extends OneNode {
         }
     }
 
-    private static <A> StreamObserver<A> into(BlockingQueue<A> answers) {
+    private static <A> StreamObserver<A> into(BlockingQueue<A> responses) {
         return new StreamObserver<>() {
             @Override
-            public void onNext(A answer) {
-                answers.add(answer);
+            public void onNext(A response) {
+                responses.add(response);
             }
 
             @Override

@@ -16,31 +16,31 @@ class TenantTest {
     private final Tenant tenant = new Tenant("shop", Quota.getDefaultInstance(), () -> nowNanos);
 
     @Test
-    void whatChangesWhileAllIsCountedIsCountedOnce() {
+    void aChangeDuringACountIsCountedOnce() {
         change(5, null, record(10));
         change(6, null, record(20));
         assertThat(tenant.size()).isNull();
 
-        tenant.counted(new Size(1, 11), 5);
-        assertThat(tenant.size()).isEqualTo(new Size(2, 11 + 21));
+        tenant.counted(new StorageUsage(1, 11), 5);
+        assertThat(tenant.size()).isEqualTo(new StorageUsage(2, 11 + 21));
 
         // The count included this change before the listener received it.
         change(5, null, record(10));
-        assertThat(tenant.size()).isEqualTo(new Size(2, 32));
+        assertThat(tenant.size()).isEqualTo(new StorageUsage(2, 32));
         change(7, record(20), null);
-        assertThat(tenant.size()).isEqualTo(new Size(1, 11));
+        assertThat(tenant.size()).isEqualTo(new StorageUsage(1, 11));
     }
 
     @Test
-    void changesAreCountedBySeconds() {
-        ChangeRate rate = new ChangeRate(0);
+    void writesAreCountedPerSecond() {
+        WriteRateLimiter rate = new WriteRateLimiter(0);
 
-        assertThat(rate.take(2, 0)).isZero();
-        assertThat(rate.take(2, 1)).isZero();
-        assertThat(rate.take(2, 400_000_000)).isEqualTo(600);
-        assertThat(rate.take(2, 1_000_000_000)).isZero();
+        assertThat(rate.tryAcquire(2, 0)).isZero();
+        assertThat(rate.tryAcquire(2, 1)).isZero();
+        assertThat(rate.tryAcquire(2, 400_000_000)).isEqualTo(600);
+        assertThat(rate.tryAcquire(2, 1_000_000_000)).isZero();
         assertThat(rate.lastSecond(1_000_000_000)).isEqualTo(2);
-        assertThat(rate.take(0, 1_000_000_000)).isZero();
+        assertThat(rate.tryAcquire(0, 1_000_000_000)).isZero();
         assertThat(rate.lastSecond(9_000_000_000L)).isZero();
     }
 

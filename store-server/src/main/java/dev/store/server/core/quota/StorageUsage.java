@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param keys the number of keys and records
  * @param bytes the size of keys and values
  */
-record Size(long keys, long bytes) {
-    static final Size NONE = new Size(0, 0);
+record StorageUsage(long keys, long bytes) {
+    static final StorageUsage NONE = new StorageUsage(0, 0);
 
     /** The usage of one key; zero if the key does not exist. */
-    static Size of(ByteString scopedKey, @Nullable KeyRecord present) {
+    static StorageUsage of(ByteString scopedKey, @Nullable KeyRecord present) {
         return present == null
                 ? NONE
-                : new Size(
+                : new StorageUsage(
                         1,
                         ScopedKey.key(scopedKey).size() + (long) present.value().size());
     }
 
     /** The usage of a namespace, computed by a full scan. */
-    static Size of(String namespace, KeyspaceView view) {
+    static StorageUsage of(String namespace, KeyspaceView view) {
         long keys = 0;
         long bytes = 0;
         try (KeyspaceView.KeyCursor all = view.scan(Namespaces.range(namespace), 0)) {
@@ -35,19 +35,19 @@ record Size(long keys, long bytes) {
                         + (long) all.keyRecord().value().size();
             }
         }
-        return new Size(keys, bytes);
+        return new StorageUsage(keys, bytes);
     }
 
-    Size plus(Size other) {
-        return new Size(keys + other.keys, bytes + other.bytes);
+    StorageUsage plus(StorageUsage other) {
+        return new StorageUsage(keys + other.keys, bytes + other.bytes);
     }
 
     /** The larger number of keys and the larger number of bytes. */
-    Size max(Size other) {
-        return new Size(Math.max(keys, other.keys), Math.max(bytes, other.bytes));
+    StorageUsage max(StorageUsage other) {
+        return new StorageUsage(Math.max(keys, other.keys), Math.max(bytes, other.bytes));
     }
 
-    Size minus(Size other) {
-        return new Size(keys - other.keys, bytes - other.bytes);
+    StorageUsage minus(StorageUsage other) {
+        return new StorageUsage(keys - other.keys, bytes - other.bytes);
     }
 }

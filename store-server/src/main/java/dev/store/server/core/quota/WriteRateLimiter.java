@@ -1,26 +1,26 @@
 package dev.store.server.core.quota;
 
 /** A fixed-window limiter of writes per second. */
-final class ChangeRate {
+final class WriteRateLimiter {
     private static final long SECOND = 1_000_000_000;
 
     private long secondBegan;
     private long taken;
     private long takenBefore;
 
-    ChangeRate(long nowNanos) {
+    WriteRateLimiter(long nowNanos) {
         secondBegan = nowNanos;
     }
 
     /**
      * Acquires a permit for one write.
      *
-     * @param most the limit per second; 0 for unlimited
+     * @param limit the limit per second; 0 for unlimited
      * @return 0 on success; otherwise the milliseconds until the next window
      */
-    synchronized long take(long most, long nowNanos) {
-        moveOn(nowNanos);
-        if (most > 0 && taken >= most) {
+    synchronized long tryAcquire(long limit, long nowNanos) {
+        advanceWindow(nowNanos);
+        if (limit > 0 && taken >= limit) {
             return Math.max(1, (secondBegan + SECOND - nowNanos) / 1_000_000);
         }
         taken++;
@@ -29,11 +29,11 @@ final class ChangeRate {
 
     /** The number of writes in the last complete window. */
     synchronized long lastSecond(long nowNanos) {
-        moveOn(nowNanos);
+        advanceWindow(nowNanos);
         return takenBefore;
     }
 
-    private void moveOn(long nowNanos) {
+    private void advanceWindow(long nowNanos) {
         long seconds = (nowNanos - secondBegan) / SECOND;
         if (seconds > 0) {
             takenBefore = seconds == 1 ? taken : 0;

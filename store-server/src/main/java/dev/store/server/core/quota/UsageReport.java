@@ -12,10 +12,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the quota and usage of namespaces. */
-public final class Uses {
+public final class UsageReport {
     private final Quotas quotas;
 
-    public Uses(Quotas quotas) {
+    public UsageReport(Quotas quotas) {
         this.quotas = quotas;
     }
 
@@ -40,8 +40,8 @@ public final class Uses {
     }
 
     private static NamespaceUse use(String namespace, @Nullable Tenant tenant, KeyspaceView view, long leases) {
-        Size counted = tenant == null ? null : tenant.size();
-        Size size = counted == null ? Size.of(namespace, view) : counted;
+        StorageUsage counted = tenant == null ? null : tenant.size();
+        StorageUsage size = counted == null ? StorageUsage.of(namespace, view) : counted;
         Quota.Builder used =
                 Quota.newBuilder().setKeys(size.keys()).setBytes(size.bytes()).setLeases(leases);
         NamespaceUse.Builder use = NamespaceUse.newBuilder().setNamespace(namespace);

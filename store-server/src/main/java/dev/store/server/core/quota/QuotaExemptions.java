@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * away from a failing instance. Each depends on something that the quota has already admitted, so none lets a namespace
  * grow without bound.
  */
-final class Exemptions {
+final class QuotaExemptions {
     /** Enough for the reason that Consul's maintenance mode stores. */
     private static final int DRAIN_BYTES = 4_096;
 
-    private Exemptions() {}
+    private QuotaExemptions() {}
 
     /**
      * Whether a put is bookkeeping that does not count as a tenant's write: access control, quotas, and records that

@@ -24,7 +24,7 @@ import java.util.Set;
  * <p>It is computed before the command is proposed, when the outcome of its compares is not known. So the branch of a transaction that
  * adds more counts. In a nested transaction every put counts, and nothing is credited for what it deletes or shrinks.
  */
-final class Growth {
+final class UsageGrowth {
     /** Bounds the work for one command. Deletions beyond this many keys are not credited. */
     private static final int MAX_SCANNED = 10_000;
 
@@ -40,12 +40,12 @@ final class Growth {
      */
     private record Branch(List<Put> puts, List<Put> nested, List<Delete> deletes) {}
 
-    Growth(String namespace, Command command) {
+    UsageGrowth(String namespace, Command command) {
         scope = command.getArea() == Area.AREA_RECORDS ? Scope.records(namespace) : Scope.user(namespace);
         leases = Math.max(0, command.getGrantsCount() + (command.hasGrantLease() ? 1 : 0) - command.getRevokesCount());
         if (command.hasPut()) {
             addBranch(List.of(TxnOp.newBuilder().setPut(command.getPut()).build()));
-        } else if (command.hasTxn() && !(isOfRecords() && Exemptions.deletesConfiguration(command.getTxn()))) {
+        } else if (command.hasTxn() && !(isOfRecords() && QuotaExemptions.deletesConfiguration(command.getTxn()))) {
             addBranch(command.getTxn().getThenList());
             addBranch(command.getTxn().getOtherwiseList());
         }
@@ -68,7 +68,7 @@ final class Growth {
             Txn txn = operation.getTxn();
             txn.getThenList().forEach(inner -> addPuts(inner, puts));
             txn.getOtherwiseList().forEach(inner -> addPuts(inner, puts));
-        } else if (operation.hasPut() && !(isOfRecords() && Exemptions.isBookkeeping(operation.getPut()))) {
+        } else if (operation.hasPut() && !(isOfRecords() && QuotaExemptions.isBookkeeping(operation.getPut()))) {
             writes = true;
             if (!operation.getPut().getKeepValue()) {
                 puts.add(operation.getPut());
@@ -87,10 +87,10 @@ final class Growth {
     }
 
     /** An upper bound that needs no read: it assumes that all keys are new and that nothing is deleted. */
-    Size atMost() {
-        Size most = Size.NONE;
+    StorageUsage atMost() {
+        StorageUsage most = StorageUsage.NONE;
         for (Branch branch : branches) {
-            Size sum = Size.NONE;
+            StorageUsage sum = StorageUsage.NONE;
             for (Put put : branch.puts) {
                 sum = sum.plus(size(put));
             }
@@ -103,32 +103,32 @@ final class Growth {
     }
 
     /** The net growth, given what is stored now. */
-    Size net(KeyspaceView view) {
-        Size most = Size.NONE;
+    StorageUsage net(KeyspaceView view) {
+        StorageUsage most = StorageUsage.NONE;
         for (Branch branch : branches) {
-            Size sum = Size.NONE;
+            StorageUsage sum = StorageUsage.NONE;
             for (Put put : branch.puts) {
                 sum = sum.plus(net(put, view));
             }
             for (Put put : branch.nested) {
-                sum = sum.plus(net(put, view).max(Size.NONE));
+                sum = sum.plus(net(put, view).max(StorageUsage.NONE));
             }
             most = most.max(afterDeletions(sum, branch.deletes, view));
         }
         return most;
     }
 
-    private Size net(Put put, KeyspaceView view) {
+    private StorageUsage net(Put put, KeyspaceView view) {
         ByteString key = scope.key(put.getKey());
         KeyRecord present = put.getAppendRevision() ? null : view.get(key, 0).orElse(null);
-        return isOfRecords() && Exemptions.passesWhenFull(scope, put, present, view)
-                ? Size.NONE
-                : size(put).minus(Size.of(key, present));
+        return isOfRecords() && QuotaExemptions.passesWhenFull(scope, put, present, view)
+                ? StorageUsage.NONE
+                : size(put).minus(StorageUsage.of(key, present));
     }
 
     /** Subtracts the deleted keys, each once, and stops as soon as they make up for what is added. */
-    private Size afterDeletions(Size added, List<Delete> deletes, KeyspaceView view) {
-        Size left = added;
+    private StorageUsage afterDeletions(StorageUsage added, List<Delete> deletes, KeyspaceView view) {
+        StorageUsage left = added;
         Set<ByteString> credited = new HashSet<>();
         int scanned = 0;
         for (Delete delete : deletes) {
@@ -136,7 +136,7 @@ final class Growth {
             try (KeyspaceView.KeyCursor cursor = view.scan(range, 0)) {
                 while ((left.keys() > 0 || left.bytes() > 0) && scanned++ < MAX_SCANNED && cursor.next()) {
                     if (credited.add(cursor.scopedKey())) {
-                        left = left.minus(Size.of(cursor.scopedKey(), cursor.keyRecord()));
+                        left = left.minus(StorageUsage.of(cursor.scopedKey(), cursor.keyRecord()));
                     }
                 }
             }
@@ -144,8 +144,8 @@ final class Growth {
         return left;
     }
 
-    private static Size size(Put put) {
-        return new Size(
+    private static StorageUsage size(Put put) {
+        return new StorageUsage(
                 1,
                 put.getKey().size()
                         + (put.getAppendRevision() ? Long.BYTES : 0L)
