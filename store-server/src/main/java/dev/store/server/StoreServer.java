@@ -35,7 +35,7 @@ import dev.store.server.core.peer.PeerCallbackService;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.read.Reads;
-import dev.store.server.core.records.CutOff;
+import dev.store.server.core.records.LeaderLossDetector;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.snapshot.SnapshotStreams;
@@ -166,7 +166,7 @@ public final class StoreServer implements AutoCloseable {
     private void startJobs() {
         AutoCompaction compaction =
                 new AutoCompaction(replica, settings.history(), System::nanoTime, System::currentTimeMillis);
-        CutOff leaderLoss = new CutOff(
+        LeaderLossDetector leaderLoss = new LeaderLossDetector(
                 () -> replica.info().leader() != null,
                 System::nanoTime,
                 cause -> modules.forEach(module -> module.onLeaderLost(cause)));
@@ -305,7 +305,7 @@ public final class StoreServer implements AutoCloseable {
         Reads reading = new Reads(replica, reads, settings.peer().readTimeout());
         Records records = new Records(replica, reading, feed, settings.peer().readTimeout());
         Quotas quotas = new Quotas(replica, reading, threads.background(), System::nanoTime);
-        feed.follow(quotas);
+        feed.setListener(quotas);
         replica.guard(quotas::check);
         ObservedDenials.connect(replica, authorizer);
         return new ServerContext(
@@ -331,7 +331,7 @@ public final class StoreServer implements AutoCloseable {
     /** Starts the memory accounting, and creates the status reporter. */
     private NodeStatusReporter metrics(GrpcPort grpc) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
-        feed.within(memory::isFull);
+        feed.setOverallBudget(memory::isFull);
         threads.every(Duration.ofSeconds(1), "memory", memory::refresh);
         long startedAt = System.nanoTime();
         return new NodeStatusReporter(

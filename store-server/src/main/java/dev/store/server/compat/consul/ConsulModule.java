@@ -13,15 +13,15 @@ import dev.store.server.compat.consul.session.SessionRoutes;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The server module that serves Consul's HTTP API. */
 public final class ConsulModule implements ServerModule {
-    private final KnownServices services;
+    private final ServiceDirectory services;
 
-    public ConsulModule(KnownServices services) {
+    public ConsulModule(ServiceDirectory services) {
         this.services = services;
     }
 

@@ -7,7 +7,7 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
 
@@ -15,12 +15,12 @@ import java.util.List;
 final class DnsMembers {
     private DnsMembers() {}
 
-    static KnownService asService(List<ReplicaInfo.MemberAddress> members) {
+    static ResolvedService asService(List<ReplicaInfo.MemberAddress> members) {
         List<InstanceState> instances = members.stream()
                 .filter(member -> !member.learner() && !member.raftEndpoint().isEmpty())
                 .map(DnsMembers::instance)
                 .toList();
-        return new KnownService(DnsNameLookup.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
+        return new ResolvedService(DnsNameLookup.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
     }
 
     private static InstanceState instance(ReplicaInfo.MemberAddress member) {

@@ -5,7 +5,7 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.settings.DnsSettings;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class DnsModule implements ServerModule {
     private static final Logger LOG = LoggerFactory.getLogger(DnsModule.class);
 
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final DnsMetrics metrics = new DnsMetrics();
     private final HostLookups hosts = new HostLookups(InetAddress::getAllByName);
 
@@ -32,7 +32,7 @@ public final class DnsModule implements ServerModule {
 
     private volatile @Nullable DnsPort port;
 
-    public DnsModule(KnownServices services) {
+    public DnsModule(ServiceDirectory services) {
         this.services = services;
     }
 

@@ -1,9 +1,9 @@
 package dev.store.server.compat.dns;
 
 import dev.store.api.v1.InstanceState;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -22,8 +22,8 @@ final class DnsNameLookup {
 
     private static final long MAX_AGE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final KnownServices services;
-    private final Supplier<KnownService> members;
+    private final ServiceDirectory services;
+    private final Supplier<ResolvedService> members;
     private final Executor indexer;
     private final LongSupplier nanos;
     private final Map<String, Cached> indexes = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ final class DnsNameLookup {
      *
      * @param indexer builds indexes; queries wait for it, so it must have no slow work
      */
-    DnsNameLookup(KnownServices services, Supplier<KnownService> members, Executor indexer, LongSupplier nanos) {
+    DnsNameLookup(ServiceDirectory services, Supplier<ResolvedService> members, Executor indexer, LongSupplier nanos) {
         this.services = services;
         this.members = members;
         this.indexer = indexer;
@@ -43,8 +43,8 @@ final class DnsNameLookup {
     }
 
     /** The services that have this name in some letter case. */
-    List<KnownService> services(String namespace, String name) {
-        List<KnownService> found = services.spellings(namespace, name).stream()
+    List<ResolvedService> services(String namespace, String name) {
+        List<ResolvedService> found = services.spellings(namespace, name).stream()
                 .map(spelling -> services.service(namespace, spelling))
                 .filter(Objects::nonNull)
                 .toList();
@@ -57,12 +57,12 @@ final class DnsNameLookup {
     /** The record of a node, else the newest instance on it; null if there is no such node. */
     @Nullable
     InstanceState node(String namespace, String name) {
-        KnownInstance own = services.node(namespace, name);
+        ResolvedInstance own = services.node(namespace, name);
         if (own != null) {
             return own.state();
         }
         List<InstanceState> instances = services.onHost(namespace, name).stream()
-                .map(KnownInstance::state)
+                .map(ResolvedInstance::state)
                 .toList();
         if (instances.isEmpty() && namespace.equals(QueryName.DEFAULT)) {
             instances = members.get().instances().stream()
@@ -92,14 +92,14 @@ final class DnsNameLookup {
 
     private NameIndex build(String namespace) {
         NameIndex index = new NameIndex();
-        KnownService nodes = services.nodes(namespace);
+        ResolvedService nodes = services.nodes(namespace);
         if (nodes != null) {
             nodes.instances()
                     .forEach(node ->
                             index.addNode(node.getInstance(), node.getInstance().getAddress()));
         }
         for (String name : services.names(namespace)) {
-            KnownService service = services.service(namespace, name);
+            ResolvedService service = services.service(namespace, name);
             if (service != null) {
                 index.addService(service);
             }

@@ -3,7 +3,7 @@ package dev.store.server.compat.dns;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ final class NameIndex {
     private final Map<InetAddress, String> nodeByAddress = new HashMap<>();
     private final Map<InetAddress, String> serviceByAddress = new HashMap<>();
 
-    void addService(KnownService service) {
+    void addService(ResolvedService service) {
         addDotted(dottedServices, service.name());
         for (InstanceState state : service.instances()) {
             Instance instance = state.getInstance();

@@ -5,7 +5,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameRange;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ final class ServiceLookup {
      */
     private record Split(String tag, String service) {}
 
-    private record Match(Split split, KnownService service) {}
+    private record Match(Split split, ResolvedService service) {}
 
     ServiceLookup(DnsNameLookup names, QueryName queryName, DnsPermissions permissions) {
         this.names = names;
@@ -100,7 +100,7 @@ final class ServiceLookup {
     private List<Match> matches(List<String> words) {
         List<Match> matches = new ArrayList<>(1);
         for (Split split : splits(words)) {
-            for (KnownService service : names.services(queryName.namespace(), split.service)) {
+            for (ResolvedService service : names.services(queryName.namespace(), split.service)) {
                 if (service.instances().stream().anyMatch(state -> hasTag(state.getInstance(), split.tag))) {
                     matches.add(new Match(split, service));
                 }
@@ -132,8 +132,8 @@ final class ServiceLookup {
         return queryName.port().isEmpty() || HostRecords.port(instance, queryName.port()) != null;
     }
 
-    private static Stream<InstanceState> serving(KnownService service) {
-        return service.servingAnyone().stream().filter(state -> !hasFailed(state));
+    private static Stream<InstanceState> serving(ResolvedService service) {
+        return service.servingDefaultVersion().stream().filter(state -> !hasFailed(state));
     }
 
     /**

@@ -23,7 +23,7 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.NewestLevel;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.watch.WatchLimits;
 import dev.store.server.settings.LimitsSettings;
 import io.grpc.BindableService;
@@ -54,7 +54,7 @@ public final class EtcdModule implements ServerModule {
                 core.reads(),
                 headers,
                 new InitialRevision(replica, core.reads()),
-                new FeatureLevelBarrier(new NewestLevel(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
+                new FeatureLevelBarrier(new FeatureLevelCheck(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 core.threads().watches());
         EtcdLeases leases = new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()));
         EtcdWatch watch = new EtcdWatch(

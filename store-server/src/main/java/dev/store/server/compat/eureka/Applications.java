@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,9 +38,9 @@ final class Applications {
     private static final Comparator<EurekaInstance> BY_AGE =
             Comparator.comparingLong(instance -> instance.state().getModRevision());
 
-    private final KnownServices services;
+    private final ServiceDirectory services;
 
-    Applications(KnownServices services) {
+    Applications(ServiceDirectory services) {
         this.services = services;
     }
 
@@ -52,7 +52,7 @@ final class Applications {
     }
 
     /** The services of an application; empty if it is unknown. */
-    List<KnownService> of(String application) {
+    List<ResolvedService> of(String application) {
         return services.spellings(NAMESPACE, application).stream()
                 .map(name -> services.service(NAMESPACE, name))
                 .filter(Objects::nonNull)
@@ -60,9 +60,9 @@ final class Applications {
     }
 
     /** The instances of an application's services, by id. */
-    static Map<String, EurekaInstance> instances(List<KnownService> services) {
+    static Map<String, EurekaInstance> instances(List<ResolvedService> services) {
         Map<String, EurekaInstance> instances = new LinkedHashMap<>();
-        for (KnownService service : services) {
+        for (ResolvedService service : services) {
             for (InstanceState state : service.instances()) {
                 EurekaInstance instance = new EurekaInstance(state, service.isProtected());
                 instances.merge(instance.id(), instance, (one, other) -> BY_AGE.compare(one, other) > 0 ? one : other);
@@ -72,9 +72,9 @@ final class Applications {
     }
 
     /** All registrations of an id, the newest first. */
-    static List<EurekaInstance> withId(List<KnownService> services, String id) {
+    static List<EurekaInstance> withId(List<ResolvedService> services, String id) {
         List<EurekaInstance> found = new ArrayList<>(1);
-        for (KnownService service : services) {
+        for (ResolvedService service : services) {
             for (InstanceState state : service.instances()) {
                 if (id.endsWith(state.getInstance().getId())) {
                     found.add(new EurekaInstance(state, service.isProtected()));
@@ -87,14 +87,14 @@ final class Applications {
     }
 
     /** The instance with an id; null if there is none. */
-    static @Nullable EurekaInstance find(List<KnownService> services, String id) {
+    static @Nullable EurekaInstance find(List<ResolvedService> services, String id) {
         List<EurekaInstance> found = withId(services, id);
         return found.isEmpty() ? null : found.get(0);
     }
 
     /** The instance with this key as it was registered, without what it inherits from its node; null if there is none. */
     @Nullable
-    KnownInstance stored(InstanceRef ref) {
+    ResolvedInstance stored(InstanceRef ref) {
         return services.withId(NAMESPACE, ref.getId()).stream()
                 .filter(known -> Instances.ref(known.registered()).equals(ref))
                 .findFirst()

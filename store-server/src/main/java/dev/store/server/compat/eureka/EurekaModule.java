@@ -3,13 +3,13 @@ package dev.store.server.compat.eureka;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 
 /** The server module that serves Eureka's REST API. */
 public final class EurekaModule implements ServerModule {
-    private final KnownServices services;
+    private final ServiceDirectory services;
 
-    public EurekaModule(KnownServices services) {
+    public EurekaModule(ServiceDirectory services) {
         this.services = services;
     }
 
@@ -17,7 +17,7 @@ public final class EurekaModule implements ServerModule {
     public void open(ServerContext core, Ports ports) {
         Applications applications = new Applications(services);
         RecentChanges changes = new RecentChanges(applications, core.threads().background(), System::nanoTime);
-        services.follow(changes);
+        services.addListener(changes);
         ports.http()
                 .add((routes, store) -> routes.addBelow(
                         EurekaService.PATH,

@@ -23,8 +23,8 @@ import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.Utf8Targets;
-import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.records.ResolvedService;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -115,7 +115,7 @@ final class EurekaService implements NonStreamingService {
 
     private CompletableFuture<HttpResponse> application(ServiceRequestContext context, EurekaRoute route, boolean json) {
         return requireRead(context, NameRange.of(EurekaRegistration.service(route.name()))).thenApply(caller -> {
-            List<KnownService> found = permitted(context, caller, route.name(), RequiredPermission::read);
+            List<ResolvedService> found = permitted(context, caller, route.name(), RequiredPermission::read);
             if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
                 EurekaInstance shown = Applications.find(found, route.id());
                 if (shown == null) {
@@ -138,7 +138,7 @@ final class EurekaService implements NonStreamingService {
     }
 
     /** The services of an application, without those that differ in letter case and belong to another tenant. */
-    private List<KnownService> permitted(
+    private List<ResolvedService> permitted(
             ServiceRequestContext context, Caller caller, String application, Permission permission) {
         ReadFilter filter = authorizer.filter(caller, context.method() + " " + context.path());
         return applications.of(application).stream()

@@ -16,9 +16,9 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownService;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
 import io.grpc.Channel;
 import java.util.HashMap;
 import java.util.List;
@@ -64,13 +64,13 @@ final class EurekaWrites {
             String id,
             QueryParams params,
             boolean replicated,
-            Supplier<List<KnownService>> services) {}
+            Supplier<List<ResolvedService>> services) {}
 
     CompletableFuture<?> register(WriteRequest write, JsonNode form) {
         Instance instance = EurekaRegistration.of(form, write.application);
         return retrying(
                 () -> {
-                    List<KnownService> own = write.services.get().stream()
+                    List<ResolvedService> own = write.services.get().stream()
                             .filter(service -> service.name().equals(instance.getService()))
                             .toList();
                     List<EurekaInstance> earlier = Applications.withId(own, instance.getId());
@@ -280,7 +280,7 @@ final class EurekaWrites {
                 return target.state().getModRevision();
             }
         }
-        KnownInstance occupant = applications.stored(ref);
+        ResolvedInstance occupant = applications.stored(ref);
         if (occupant != null && !EurekaFields.isEureka(occupant.registered())) {
             return occupant.state().getModRevision();
         }
@@ -289,7 +289,7 @@ final class EurekaWrites {
 
     /** If the instance has changed since it was read, the write that follows fails on its revision. */
     private Instance registered(EurekaInstance target) {
-        KnownInstance stored = applications.stored(target.ref());
+        ResolvedInstance stored = applications.stored(target.ref());
         return stored == null ? target.instance() : stored.registered();
     }
 

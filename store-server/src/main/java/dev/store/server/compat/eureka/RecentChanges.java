@@ -1,7 +1,7 @@
 package dev.store.server.compat.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * <p>Tracking starts with the first request for the registry. This member cannot know what changed before that, and the hash does
  * not reveal a changed address, so every instance then counts as changed. A missed deletion does show in the hash.
  */
-final class RecentChanges implements KnownServices.Changes {
+final class RecentChanges implements ServiceDirectory.ChangeListener {
     /** The same retention as in Eureka. */
     private static final long RETENTION_NANOS = Duration.ofMinutes(3).toNanos();
 

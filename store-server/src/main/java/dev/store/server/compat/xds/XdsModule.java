@@ -19,7 +19,7 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.tls.HandedCertificates;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.net.InetAddress;
@@ -35,7 +35,7 @@ public final class XdsModule implements ServerModule {
     private static final Duration ADDRESS_REFRESH_INTERVAL = Duration.ofSeconds(30);
     private static final Duration PERMISSION_POLL_INTERVAL = Duration.ofMillis(500);
 
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final TrafficPolicies policies;
     private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
     private final NackMetrics nacks = new NackMetrics();
@@ -50,7 +50,7 @@ public final class XdsModule implements ServerModule {
      *
      * @param executor runs the pumps of the clients' streams
      */
-    public XdsModule(KnownServices services, TrafficPolicies policies, Executor executor) {
+    public XdsModule(ServiceDirectory services, TrafficPolicies policies, Executor executor) {
         this.services = services;
         this.policies = policies;
         outline = new ServiceOutline(services, policies);
@@ -61,7 +61,7 @@ public final class XdsModule implements ServerModule {
 
     @Override
     public void open(ServerContext core, Ports ports) {
-        services.follow(registry);
+        services.addListener(registry);
         policies.listen(registry);
         HostAddresses addresses = new HostAddresses(names, registry::changed);
         core.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));

@@ -82,7 +82,7 @@ public final class QuotaView implements RecordView {
     }
 
     private synchronized void changed() {
-        memory.holds((long) all.size() * RECORD_BYTES);
+        memory.setHeldBytes((long) all.size() * RECORD_BYTES);
         if (enforcer != null) {
             enforcer.limit(Map.copyOf(all));
         }

@@ -46,7 +46,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(20);
 
     private final List<RecordView> views;
-    private final RoomForRecords room;
+    private final RecordMemoryLimit room;
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
 
@@ -59,7 +59,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private boolean busy;
     private boolean closed;
     /** An additional listener for all changes. It runs on the apply thread. */
-    private volatile @Nullable AppliedListener follower;
+    private volatile @Nullable AppliedListener extraListener;
 
     /** The revision that all views have reached; -1 before the first load. */
     private volatile long reached = -1;
@@ -81,7 +81,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
      */
     public RecordFeed(List<RecordView> views, Consumer<Throwable> onFailure) {
         this.views = List.copyOf(views);
-        this.room = new RoomForRecords(this.views);
+        this.room = new RecordMemoryLimit(this.views);
         this.onFailure = onFailure;
         this.thread = new Thread(this::run, "store-views");
         thread.setDaemon(true);
@@ -101,13 +101,13 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     }
 
     /** The error for a command that adds records for which the views have no memory; empty if it may be proposed. */
-    Optional<StoreException> refusal(Command command) {
-        return room.refusal(command);
+    Optional<StoreException> rejection(Command command) {
+        return room.rejection(command);
     }
 
     /** Sets the check for whether the member's overall memory budget is full. */
-    public void within(BooleanSupplier full) {
-        room.within(full);
+    public void setOverallBudget(BooleanSupplier full) {
+        room.setOverallBudget(full);
     }
 
     /** The revision that all views have reached; -1 before the first load. */
@@ -157,13 +157,13 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     }
 
     /** Sets a listener for all applied changes, including those of user keys. */
-    public void follow(AppliedListener other) {
-        follower = other;
+    public void setListener(AppliedListener other) {
+        extraListener = other;
     }
 
     @Override
     public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
-        AppliedListener also = follower;
+        AppliedListener also = extraListener;
         if (also != null) {
             also.onApplied(revisions, currentRevision, compactRevision);
         }
@@ -195,7 +195,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
             waiting.add(new Step(currentRevision, changed, bytes));
             waitingBytes += bytes;
             if (waitingBytes > MAX_WAITING_BYTES) {
-                forgetWaiting();
+                dropQueuedChanges();
             }
             lock.notifyAll();
         }
@@ -203,17 +203,17 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
 
     @Override
     public void onSnapshotInstalled(long currentRevision, long compactRevision) {
-        AppliedListener also = follower;
+        AppliedListener also = extraListener;
         if (also != null) {
             also.onSnapshotInstalled(currentRevision, compactRevision);
         }
         synchronized (lock) {
-            forgetWaiting();
+            dropQueuedChanges();
             lock.notifyAll();
         }
     }
 
-    private void forgetWaiting() {
+    private void dropQueuedChanges() {
         waiting.clear();
         waitingBytes = 0;
         reload = true;

@@ -13,23 +13,23 @@ import java.util.concurrent.CompletableFuture;
 /** The services' access to their records: it commits transactions, and waits for the views to catch up. */
 public final class Records {
     /** How long a committed write waits for the views. A reload of the views does not delay its response any longer. */
-    private static final Duration SHOWN = Duration.ofMillis(500);
+    private static final Duration VIEW_TIMEOUT = Duration.ofMillis(500);
 
     private final Replica replica;
     private final Reads reads;
     private final RecordFeed feed;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * Creates the accessor.
      *
-     * @param patience how long to wait for the views to catch up
+     * @param timeout how long to wait for the views to catch up
      */
-    public Records(Replica replica, Reads reads, RecordFeed feed, Duration patience) {
+    public Records(Replica replica, Reads reads, RecordFeed feed, Duration timeout) {
         this.replica = replica;
         this.reads = reads;
         this.feed = feed;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -37,7 +37,7 @@ public final class Records {
      * no memory for the records that it adds.
      */
     public CompletableFuture<CommandResult> commit(Command command) {
-        return feed.refusal(command)
+        return feed.rejection(command)
                 .map(CompletableFuture::<CommandResult>failedFuture)
                 .orElseGet(() -> replica.propose(command, CallDeadline.remaining()).thenApply(UnaryResponses::successful));
     }
@@ -46,9 +46,9 @@ public final class Records {
      * Like {@link #commit}, but also waits briefly until this member's views include the write. This gives
      * read-your-writes to a client that stays on the same member.
      */
-    public CompletableFuture<CommandResult> commitAndShow(Command command) {
+    public CompletableFuture<CommandResult> commitAndAwaitViews(Command command) {
         return commit(command)
-                .thenCompose(result -> feed.await(result.getRevision(), SHOWN).handle((shown, late) -> result));
+                .thenCompose(result -> feed.await(result.getRevision(), VIEW_TIMEOUT).handle((shown, late) -> result));
     }
 
     /** The revision that the views have reached. */
@@ -67,10 +67,10 @@ public final class Records {
      */
     public CompletableFuture<Long> fresh(ReadOptions options) {
         return switch (options.getConsistency()) {
-            case READ_CONSISTENCY_SERIALIZABLE -> feed.await(options.getAtLeastRevision(), patience);
+            case READ_CONSISTENCY_SERIALIZABLE -> feed.await(options.getAtLeastRevision(), timeout);
             default ->
                 // A read of the keyspace gives the revision that the views must reach.
-                reads.fresh(options).thenCompose(revision -> feed.await(revision, patience));
+                reads.fresh(options).thenCompose(revision -> feed.await(revision, timeout));
         };
     }
 }

@@ -38,7 +38,7 @@ public final class ViewMemory {
     }
 
     /** Sets the usage. The view calls this after each change. */
-    public void holds(long bytes) {
+    public void setHeldBytes(long bytes) {
         heldBytes = bytes;
     }
 

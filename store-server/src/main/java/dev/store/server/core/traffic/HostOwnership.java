@@ -3,7 +3,7 @@ package dev.store.server.core.traffic;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  */
 final class HostOwnership {
     private final TrafficPolicies policies;
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final String namespace;
     private final Consumer<String> requireWrite;
 
     /** @param requireWrite fails unless the caller may write the policy of the given service */
-    HostOwnership(TrafficPolicies policies, KnownServices services, String namespace, Consumer<String> requireWrite) {
+    HostOwnership(TrafficPolicies policies, ServiceDirectory services, String namespace, Consumer<String> requireWrite) {
         this.policies = policies;
         this.services = services;
         this.namespace = namespace;

@@ -1,7 +1,7 @@
 package dev.store.server.core.traffic;
 
 import dev.store.server.core.records.ContentRule;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 public final class PolicyPublication implements ContentRule {
     private final PolicyRule rule;
     private final TrafficPolicies policies;
-    private final KnownServices services;
+    private final ServiceDirectory services;
 
     /** Creates the rule from the views that it consults. */
-    public PolicyPublication(PolicyRule rule, TrafficPolicies policies, KnownServices services) {
+    public PolicyPublication(PolicyRule rule, TrafficPolicies policies, ServiceDirectory services) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;

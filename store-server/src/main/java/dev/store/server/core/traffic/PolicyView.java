@@ -154,7 +154,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
         loading.forEach((place, records) -> show(all, place, records));
         loading = new HashMap<>();
         shown = all;
-        memory.holds(heldBytes);
+        memory.setHeldBytes(heldBytes);
         listeners.forEach(Listener::replaced);
     }
 
@@ -170,7 +170,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
                     }
                 });
         written.forEach((place, records) -> show(shown, place, records));
-        memory.holds(heldBytes);
+        memory.setHeldBytes(heldBytes);
         withDependents(written.keySet())
                 .forEach(place -> listeners.forEach(listener -> listener.changed(place.namespace, place.service)));
     }

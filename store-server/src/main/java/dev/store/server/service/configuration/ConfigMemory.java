@@ -24,7 +24,7 @@ final class ConfigMemory {
         bytes = entries.stream().mapToLong(ConfigMemory::of).sum()
                 + schemas.stream().mapToLong(ConfigMemory::of).sum()
                 + policies * POLICY_BYTES;
-        share.holds(bytes);
+        share.setHeldBytes(bytes);
     }
 
     void replaced(@Nullable EntryState before, EntryState after) {
@@ -41,7 +41,7 @@ final class ConfigMemory {
 
     private void add(long more) {
         bytes += more;
-        share.holds(bytes);
+        share.setHeldBytes(bytes);
     }
 
     private static long of(EntryState state) {

@@ -6,7 +6,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigLabel;
 import dev.store.raft.v1.ConfigVersionRecord;
-import dev.store.server.core.records.Maker;
+import dev.store.server.core.records.RecordCreator;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -45,7 +45,7 @@ record EntryVersion(ConfigEntry entry, boolean held) {
         } catch (InvalidProtocolBufferException e) {
             throw Stored.broken(name, e);
         }
-        Maker maker = Maker.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
+        RecordCreator maker = RecordCreator.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
         ConfigEntry.Builder entry = ConfigEntry.newBuilder()
                 .setKey(name.toKey())
                 .setVersion(number)
@@ -75,7 +75,7 @@ record EntryVersion(ConfigEntry entry, boolean held) {
     /** The record for rewriting a version. It names the original publisher, since another caller writes the row. */
     static ConfigVersionRecord again(ConfigEntry entry) {
         return record(entry).toBuilder()
-                .setPrincipal(Maker.noted(entry.getPrincipal()))
+                .setPrincipal(RecordCreator.stored(entry.getPrincipal()))
                 .build();
     }
 

@@ -8,9 +8,9 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.KnownServices;
-import dev.store.server.core.records.NewestLevel;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.settings.ChecksSettings;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class DiscoveryModule implements ServerModule {
     }
 
     /** A read-only view of services and instances for other modules. */
-    public KnownServices known() {
+    public ServiceDirectory known() {
         return new SharedServices(view);
     }
 
@@ -46,7 +46,7 @@ public final class DiscoveryModule implements ServerModule {
         Registry registry = new Registry(core.replica(), core.records(), view);
         CheckRules checks = new CheckRules(core.settings().checks());
         UpgradeRules upgrade =
-                new UpgradeRules(new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
+                new UpgradeRules(new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
         startJobs(core, registry);
         DiscoveryService service = new DiscoveryService(
                 registry,

@@ -5,7 +5,7 @@ import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.ResolvedInstance;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +81,8 @@ final class LiveInstance {
         return new LiveInstance(this, shown, onNode);
     }
 
-    KnownInstance known() {
-        return new KnownInstance(registered, state);
+    ResolvedInstance known() {
+        return new ResolvedInstance(registered, state);
     }
 
     InstanceKey key() {

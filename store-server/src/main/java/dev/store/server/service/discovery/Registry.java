@@ -103,7 +103,7 @@ final class Registry {
                     && (command.heartbeatLease() == 0 || alive.contains(command.heartbeatLease()))) {
                 return CompletableFuture.completedFuture(records.reached());
             }
-            return records.commitAndShow(command.build())
+            return records.commitAndAwaitViews(command.build())
                     .thenCompose(result -> result.getTxn().getSucceeded()
                             ? CompletableFuture.completedFuture(result.getRevision())
                             : registerAgain(caller, request, number));
@@ -143,7 +143,7 @@ final class Registry {
      */
     CompletableFuture<CommandResult> deregister(Caller caller, InstanceKey key, String registration) {
         return registration.isEmpty()
-                ? records.commitAndShow(removal(caller, key, view.find(caller.namespace(), key))
+                ? records.commitAndAwaitViews(removal(caller, key, view.find(caller.namespace(), key))
                         .whenPresent(key.instanceRecord())
                         .lastAttempt()
                         .build())
@@ -165,7 +165,7 @@ final class Registry {
             // A registration that is still in flight must not take effect after the not-found response.
             command.lastAttempt();
         }
-        return records.commitAndShow(command.build())
+        return records.commitAndAwaitViews(command.build())
                 .thenCompose(result -> result.getTxn().getSucceeded() || last
                         ? CompletableFuture.completedFuture(result)
                         : records.fresh(ReadOptions.getDefaultInstance())
@@ -324,13 +324,13 @@ final class Registry {
         if (policy != null) {
             value.setPolicy(policy);
         }
-        return records.commitAndShow(RecordCommand.by(caller)
+        return records.commitAndAwaitViews(RecordCommand.by(caller)
                 .put(InstanceKey.serviceRecord(service), value.build())
                 .build());
     }
 
     CompletableFuture<CommandResult> forget(Caller caller, String service) {
-        return records.commitAndShow(RecordCommand.by(caller)
+        return records.commitAndAwaitViews(RecordCommand.by(caller)
                         .whenNoneStartsWith(InstanceKey.instanceRecords(service))
                         .delete(InstanceKey.serviceRecord(service))
                         .build())
@@ -377,7 +377,7 @@ final class Registry {
         if (command.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.of(Optional.empty()));
         }
-        return records.commitAndShow(command.get())
+        return records.commitAndAwaitViews(command.get())
                 .thenApply(
                         result -> result.getTxn().getSucceeded() ? Optional.of(Optional.of(result)) : Optional.empty());
     }

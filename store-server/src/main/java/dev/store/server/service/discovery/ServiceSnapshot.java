@@ -5,7 +5,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class ServiceSnapshot {
     private final ServiceSummary summary;
     private volatile @Nullable ByteString plainAnswer;
     private volatile @Nullable SnapshotChange change;
-    private volatile @Nullable KnownService known;
+    private volatile @Nullable ResolvedService known;
 
     /**
      * Creates a snapshot.
@@ -123,10 +123,10 @@ final class ServiceSnapshot {
     }
 
     /** The service as other modules see it. */
-    KnownService known() {
-        KnownService made = known;
+    ResolvedService known() {
+        ResolvedService made = known;
         if (made == null) {
-            made = new KnownService(
+            made = new ResolvedService(
                     name,
                     lastChange(),
                     policy(),

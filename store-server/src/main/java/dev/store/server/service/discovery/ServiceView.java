@@ -8,9 +8,9 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.records.ViewMemory;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +42,7 @@ final class ServiceView implements RecordView {
      */
     private static final int SLACK_BYTES = 256;
 
-    private final List<KnownServices.Changes> listeners = new CopyOnWriteArrayList<>();
+    private final List<ServiceDirectory.ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("services and their instances", 3);
     private final SharedParts parts = new SharedParts();
     private long heldBytes;
@@ -81,12 +81,12 @@ final class ServiceView implements RecordView {
         }
     }
 
-    ServiceView(KnownServices.Changes first) {
+    ServiceView(ServiceDirectory.ChangeListener first) {
         listeners.add(first);
     }
 
     /** Adds a change listener. */
-    void follow(KnownServices.Changes listener) {
+    void follow(ServiceDirectory.ChangeListener listener) {
         listeners.add(listener);
     }
 
@@ -232,9 +232,9 @@ final class ServiceView implements RecordView {
                     });
             fresh.put(namespace, shown);
         });
-        memory.holds(heldBytes);
+        memory.setHeldBytes(heldBytes);
         published = fresh;
-        listeners.forEach(KnownServices.Changes::replaced);
+        listeners.forEach(ServiceDirectory.ChangeListener::replaced);
     }
 
     @Override
@@ -279,7 +279,7 @@ final class ServiceView implements RecordView {
                 publish(namespace, shown, service, keys, revision);
             }
         });
-        memory.holds(heldBytes);
+        memory.setHeldBytes(heldBytes);
         listeners.forEach(listener -> listener.changed(namespace, changed.keySet()));
     }
 

@@ -10,8 +10,8 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.records.ChangeFanOut;
-import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.records.ServiceDirectory;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Fans out service changes to this member's watches. The view thread only records the changed services, another thread
  * finds the affected watches, and each watch writes in its own task, so a slow watcher delays no other.
  */
-final class ServiceWatches implements KnownServices.Changes {
+final class ServiceWatches implements ServiceDirectory.ChangeListener {
     private record Place(String namespace, @Nullable String service) {}
 
     private final Executor executor;

@@ -1,50 +1,50 @@
 package dev.store.server.service.discovery;
 
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes the service view to other modules. */
-record SharedServices(ServiceView view) implements KnownServices {
+record SharedServices(ServiceView view) implements ServiceDirectory {
     @Override
-    public @Nullable KnownService service(String namespace, String name) {
+    public @Nullable ResolvedService service(String namespace, String name) {
         ServiceSnapshot service = name.equals(Instances.NODES) ? null : view.service(namespace, name);
         return service == null ? null : service.known();
     }
 
     @Override
-    public @Nullable KnownService nodes(String namespace) {
+    public @Nullable ResolvedService nodes(String namespace) {
         ServiceSnapshot nodes = view.service(namespace, Instances.NODES);
         return nodes == null ? null : nodes.known();
     }
 
     @Override
-    public @Nullable KnownInstance node(String namespace, String name) {
+    public @Nullable ResolvedInstance node(String namespace, String name) {
         LiveInstance node = view.find(namespace, InstanceKey.of(Instances.nodeRef(name)));
         return node == null ? null : node.known();
     }
 
     @Override
-    public List<KnownInstance> onHost(String namespace, String host) {
+    public List<ResolvedInstance> onHost(String namespace, String host) {
         return find(namespace, InstanceIndex.By.HOST, host);
     }
 
     @Override
-    public List<KnownInstance> withId(String namespace, String id) {
+    public List<ResolvedInstance> withId(String namespace, String id) {
         return find(namespace, InstanceIndex.By.ID, id);
     }
 
     @Override
-    public List<KnownInstance> withCheck(String namespace, String check) {
+    public List<ResolvedInstance> withCheck(String namespace, String check) {
         return find(namespace, InstanceIndex.By.CHECK, check);
     }
 
-    private List<KnownInstance> find(String namespace, InstanceIndex.By by, String name) {
+    private List<ResolvedInstance> find(String namespace, InstanceIndex.By by, String name) {
         return view.find(namespace, by, name).stream().map(LiveInstance::known).toList();
     }
 
@@ -64,7 +64,7 @@ record SharedServices(ServiceView view) implements KnownServices {
     }
 
     @Override
-    public void follow(Changes changes) {
+    public void addListener(ChangeListener changes) {
         view.follow(changes);
     }
 }

@@ -4,8 +4,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.Instance;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.NewestLevel;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class UpgradeRules {
     private static final int OLD_WEIGHT_MAX = 10_000;
 
-    private final NewestLevel level;
+    private final FeatureLevelCheck level;
 
-    UpgradeRules(NewestLevel level) {
+    UpgradeRules(FeatureLevelCheck level) {
         this.level = level;
     }
 

@@ -9,7 +9,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.core.records.Maker;
+import dev.store.server.core.records.RecordCreator;
 
 /**
  * An entry in the queue of a lock.
@@ -29,7 +29,7 @@ record Entry(
         ByteString value,
         long sinceMs,
         long revision,
-        Maker maker) {
+        RecordCreator maker) {
 
     /** The estimated heap size. */
     int sizeBytes() {
@@ -52,7 +52,7 @@ record Entry(
                 waiter.getValue(),
                 stored.createdAtMs(),
                 stored.modRevision(),
-                Maker.of(stored, waiter.getPrincipal(), waiter.getFromAddress(), waiter.getFromInterface()));
+                RecordCreator.of(stored, waiter.getPrincipal(), waiter.getFromAddress(), waiter.getFromInterface()));
     }
 
     /** The API form of an entry that holds the lock. */

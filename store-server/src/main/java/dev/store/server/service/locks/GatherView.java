@@ -79,7 +79,7 @@ final class GatherView implements RecordView {
             revision = atRevision;
             heldBytes =
                     gatherings.values().stream().mapToLong(Gathering::sizeBytes).sum();
-            memory.holds(heldBytes);
+            memory.setHeldBytes(heldBytes);
             new ArrayList<>(waiting.keySet()).forEach(id -> wake(id, woken));
         }
         woken.forEach(Runnable::run);
@@ -99,7 +99,7 @@ final class GatherView implements RecordView {
                 gathering.revision = atRevision;
                 touched.add(id);
             }
-            memory.holds(heldBytes);
+            memory.setHeldBytes(heldBytes);
             revision = atRevision;
             for (LockId id : touched) {
                 wake(id, woken);

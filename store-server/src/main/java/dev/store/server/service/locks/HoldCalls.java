@@ -18,7 +18,7 @@ import dev.store.raft.keyspace.request.LockGuards;
 import dev.store.raft.keyspace.request.LockGuards.LockEntry;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.LockWaiterRecord;
-import dev.store.server.core.records.Maker;
+import dev.store.server.core.records.RecordCreator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,7 @@ final class HoldCalls {
             changed.setOwner(present.getOwner())
                     .setFromAddress(present.getFromAddress())
                     .setFromInterface(present.getFromInterface())
-                    .setPrincipal(Maker.noted(Maker.of(entry.keyRecord(), present.getPrincipal(), "", "")
+                    .setPrincipal(RecordCreator.stored(RecordCreator.of(entry.keyRecord(), present.getPrincipal(), "", "")
                             .principal()));
             queue = LockQueue.of(RecordKey.parts(entry.key(), 2).get(1));
         }

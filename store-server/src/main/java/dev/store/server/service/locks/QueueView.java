@@ -102,7 +102,7 @@ final class QueueView implements RecordView {
             heldBytes = queues.values().stream().mapToLong(Queue::sizeBytes).sum();
             holders = queues.values().stream().mapToLong(Queue::holders).sum();
             places = queues.values().stream().mapToLong(Queue::size).sum();
-            memory.holds(heldBytes);
+            memory.setHeldBytes(heldBytes);
             new ArrayList<>(waiting.keySet()).forEach(id -> wake(id, woken));
             new ArrayList<>(observers.keySet()).forEach(id -> tell(id, woken));
         }
@@ -131,7 +131,7 @@ final class QueueView implements RecordView {
                 places += queue.size();
                 touched.add(id);
             }
-            memory.holds(heldBytes);
+            memory.setHeldBytes(heldBytes);
             revision = atRevision;
             for (LockId id : touched) {
                 wake(id, woken);

@@ -82,7 +82,7 @@ final class QuotaService implements BindableService {
         notNegative("changes_per_second", quota.getChangesPerSecond());
         ByteString key = RecordKey.of(RecordKind.QUOTA, caller.namespace());
         RecordCommand command = RecordCommand.by(caller.in(ScopedKey.DEFAULT_NAMESPACE));
-        return records.commitAndShow((quota.equals(Quota.getDefaultInstance())
+        return records.commitAndAwaitViews((quota.equals(Quota.getDefaultInstance())
                                 ? command.delete(key)
                                 : command.put(
                                         key,

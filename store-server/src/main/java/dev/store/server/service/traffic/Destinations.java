@@ -11,7 +11,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.server.core.records.HostAddress;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import java.util.List;
@@ -33,10 +33,10 @@ final class Destinations {
      * @param service null if it is not registered
      * @param hidden whether the caller lacks permission to read it
      */
-    record Seen(@Nullable KnownService service, boolean hidden) {
+    record Seen(@Nullable ResolvedService service, boolean hidden) {
         static final Seen HIDDEN = new Seen(null, true);
 
-        static Seen of(@Nullable KnownService service) {
+        static Seen of(@Nullable ResolvedService service) {
             return new Seen(service, false);
         }
     }
@@ -72,7 +72,7 @@ final class Destinations {
                 .setSubset(subset)
                 .setWeight((int) Math.round((double) weight * TrafficShares.WHOLE / FlatRoute.TOTAL_WEIGHT));
         Seen seen = services.apply(name);
-        KnownService service = seen.service();
+        ResolvedService service = seen.service();
         if (seen.hidden()) {
             notes.add("the instances of " + name + " are not shown, because that needs read permission on the service");
             return destination.build();
@@ -107,12 +107,12 @@ final class Destinations {
         return destination.build();
     }
 
-    private List<InstanceState> serving(KnownService service, String subset) {
+    private List<InstanceState> serving(ResolvedService service, String subset) {
         Optional<TrafficSubset> wanted = TrafficShares.subset(
                 resolved.followed().getOrDefault(FlatRoute.subsetDefiner(subset), policy),
                 FlatRoute.subsetName(subset));
         return wanted.isEmpty()
-                ? service.servingAnyone()
+                ? service.servingDefaultVersion()
                 : service.serving().stream()
                         .filter(one -> TrafficShares.isIn(
                                 wanted.get(),
@@ -122,7 +122,7 @@ final class Destinations {
                         .toList();
     }
 
-    private List<InstanceState> near(KnownService service, List<InstanceState> serving) {
+    private List<InstanceState> near(ResolvedService service, List<InstanceState> serving) {
         return service.policy().getNoZonePreference()
                 ? serving
                 : NearestZone.of(

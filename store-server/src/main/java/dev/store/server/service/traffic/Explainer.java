@@ -20,7 +20,7 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.GrayPolicy;
 import dev.store.server.core.traffic.HostTable;
@@ -44,11 +44,11 @@ import org.jspecify.annotations.Nullable;
 final class Explainer {
     private final PolicyRule rule;
     private final TrafficPolicies policies;
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final Authorizer gate;
 
     /** @param gate decides which services the caller may read */
-    Explainer(PolicyRule rule, TrafficPolicies policies, KnownServices services, Authorizer gate) {
+    Explainer(PolicyRule rule, TrafficPolicies policies, ServiceDirectory services, Authorizer gate) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;

@@ -5,8 +5,8 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.PolicyRule;
 import dev.store.server.core.traffic.PolicyView;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 public final class TrafficModule implements ServerModule {
     private final PolicyRule rule;
     private final PolicyView policies;
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final PolicyWatches watches;
 
     /**
@@ -27,7 +27,7 @@ public final class TrafficModule implements ServerModule {
      * @param services the known services
      * @param executor runs the send loops of watches
      */
-    public TrafficModule(PolicyRule rule, PolicyView policies, KnownServices services, Executor executor) {
+    public TrafficModule(PolicyRule rule, PolicyView policies, ServiceDirectory services, Executor executor) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;

@@ -6,8 +6,8 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -29,10 +29,10 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** A test fixture that sends DNS queries to a responder whose services exist only in memory. */
-final class InMemoryDns implements KnownServices {
+final class InMemoryDns implements ServiceDirectory {
     private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
 
-    private final NavigableMap<String, KnownService> services = new TreeMap<>();
+    private final NavigableMap<String, ResolvedService> services = new TreeMap<>();
     private final DnsResponder responder;
 
     InMemoryDns() {
@@ -71,7 +71,7 @@ final class InMemoryDns implements KnownServices {
                 .map(state -> state.setInstance(state.getInstance().toBuilder().setService(service))
                         .build())
                 .toList();
-        services.put(service, new KnownService(service, 1, ServicePolicy.getDefaultInstance(), 0, false, all, all));
+        services.put(service, new ResolvedService(service, 1, ServicePolicy.getDefaultInstance(), 0, false, all, all));
         return this;
     }
 
@@ -85,7 +85,7 @@ final class InMemoryDns implements KnownServices {
     }
 
     @Override
-    public @Nullable KnownService service(String namespace, String name) {
+    public @Nullable ResolvedService service(String namespace, String name) {
         return namespace.equals("default") ? services.get(name) : null;
     }
 
@@ -100,7 +100,7 @@ final class InMemoryDns implements KnownServices {
     }
 
     @Override
-    public void follow(Changes changes) {
+    public void addListener(ChangeListener changes) {
         // The services do not change during a test.
     }
 

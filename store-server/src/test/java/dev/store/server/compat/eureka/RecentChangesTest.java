@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServicePolicy;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the delta of an in-memory registry, whose background thread never runs. */
 class RecentChangesTest {
-    private final NavigableMap<String, KnownService> services = new TreeMap<>();
+    private final NavigableMap<String, ResolvedService> services = new TreeMap<>();
     private final AtomicLong nanos = new AtomicLong();
     private final RecentChanges changes = new RecentChanges(new Applications(new Registry()), task -> {}, nanos::get);
 
@@ -59,13 +59,13 @@ class RecentChangesTest {
                 .build());
         services.put(
                 service,
-                new KnownService(service, 1, ServicePolicy.getDefaultInstance(), 0, false, instances, instances));
+                new ResolvedService(service, 1, ServicePolicy.getDefaultInstance(), 0, false, instances, instances));
         changes.changed(Applications.NAMESPACE, Set.of(service));
     }
 
-    private final class Registry implements KnownServices {
+    private final class Registry implements ServiceDirectory {
         @Override
-        public @Nullable KnownService service(String namespace, String name) {
+        public @Nullable ResolvedService service(String namespace, String name) {
             return services.get(name);
         }
 
@@ -80,7 +80,7 @@ class RecentChangesTest {
         }
 
         @Override
-        public void follow(Changes listener) {
+        public void addListener(ChangeListener listener) {
             // The tests call the listener themselves.
         }
     }

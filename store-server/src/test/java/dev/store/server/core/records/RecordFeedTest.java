@@ -43,7 +43,7 @@ class RecordFeedTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Copy copy = new Copy(EnumSet.of(RecordKind.INSTANCE));
     private final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
@@ -68,7 +68,7 @@ class RecordFeedTest {
             @Override
             public void onSnapshotInstalled(long currentRevision, long compactRevision) {}
         };
-        RocksStore store = RocksStore.open(folder, StorageOptions.DEFAULT, problem -> {
+        RocksStore store = RocksStore.open(directory, StorageOptions.DEFAULT, problem -> {
             throw new AssertionError(problem);
         });
         keyspace = StoredKeyspace.open(
@@ -140,7 +140,7 @@ class RecordFeedTest {
     }
 
     @Test
-    void whoWaitsForARevisionThatDoesNotComeIsTold() {
+    void waitingForAnUnreachedRevisionTimesOut() {
         feed.start(source());
 
         assertThatThrownBy(() -> feed.await(9, Duration.ofMillis(50)).get(20, TimeUnit.SECONDS))
@@ -148,7 +148,7 @@ class RecordFeedTest {
     }
 
     @Test
-    void whoWaitsForAFeedThatWasNeverLoadedIsToldThatItIsNotReady() {
+    void waitingForAnUnloadedFeedFailsAsNotReady() {
         CompletableFuture<Long> waiting = feed.await(0, Duration.ofMillis(50));
 
         assertThatThrownBy(() -> waiting.get(20, TimeUnit.SECONDS)).hasMessageContaining("not loaded");

@@ -14,9 +14,9 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordChange;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory view of services. */
 class ServiceViewTest {
-    private final ServiceView view = new ServiceView(new KnownServices.Changes() {
+    private final ServiceView view = new ServiceView(new ServiceDirectory.ChangeListener() {
         @Override
         public void changed(String namespace, Set<String> services) {}
 
@@ -177,9 +177,9 @@ class ServiceViewTest {
 
     @Test
     void otherFacesAreToldOfChangesAndShownWhoServes() {
-        KnownServices known = new SharedServices(view);
+        ServiceDirectory known = new SharedServices(view);
         List<String> told = new ArrayList<>();
-        known.follow(new KnownServices.Changes() {
+        known.addListener(new ServiceDirectory.ChangeListener() {
             @Override
             public void changed(String namespace, Set<String> services) {
                 services.forEach(service -> told.add(namespace + "/" + service));
@@ -192,7 +192,7 @@ class ServiceViewTest {
         apply("a", stored(instance("a"), 1), 1);
         apply("b", stored(instance("b").setDraining(true), 2), 2);
 
-        KnownService web = Objects.requireNonNull(known.service("default", "web"));
+        ResolvedService web = Objects.requireNonNull(known.service("default", "web"));
         assertThat(told).containsExactly("default/web", "default/web");
         assertThat(known.names("default")).containsExactly("web");
         assertThat(web.revision()).isEqualTo(2);

@@ -8,8 +8,8 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.InstanceRecord;
-import dev.store.server.core.records.KnownServices;
 import dev.store.server.core.records.RecordChange;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.testing.AnswersTaken;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a service watch whose client does not read. */
 class UnreadServiceWatchTest {
-    private final ServiceView view = new ServiceView(new KnownServices.Changes() {
+    private final ServiceView view = new ServiceView(new ServiceDirectory.ChangeListener() {
         @Override
         public void changed(String namespace, Set<String> services) {
             watch.changed("web");

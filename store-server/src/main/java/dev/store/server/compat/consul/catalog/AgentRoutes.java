@@ -22,7 +22,7 @@ import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
 import dev.store.server.compat.consul.request.ServiceReads;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.ResolvedInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,7 +82,7 @@ public final class AgentRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
         return request.backend().requireSomeService(request).thenCompose(permissions -> ownInstances(request, permissions)
                 .thenApply(ownInstances -> {
-                    KnownInstance node = request.backend().services().node(permissions.namespace(), request.callerAddress());
+                    ResolvedInstance node = request.backend().services().node(permissions.namespace(), request.callerAddress());
                     List<InstanceState> owners = new ArrayList<>(ownInstances);
                     if (node != null && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
                         owners.add(node.state());

@@ -24,7 +24,7 @@ import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.ResolvedInstance;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +101,7 @@ final class AgentWrites {
         String id = request.name("service ID");
         return write(request, registrar -> {
             InstanceIdLookup lookup = registrar.lookup();
-            KnownInstance found = lookup.service(id, WRITE);
+            ResolvedInstance found = lookup.service(id, WRITE);
             if (InstanceIdLookup.isOwn(found.state(), request.callerAddress())) {
                 lookup.deregistered().add(lookup.namespace(), request.callerAddress(), id);
             }
@@ -118,7 +118,7 @@ final class AgentWrites {
         String service = ConsulJson.text(body, "ServiceID");
         Function<ConsulRegistrar, CompletableFuture<?>> add = registrar -> {
             request.requireOwnScope(body);
-            KnownInstance owner = service.isEmpty() ? null : registrar.lookup().service(service, WRITE);
+            ResolvedInstance owner = service.isEmpty() ? null : registrar.lookup().service(service, WRITE);
             InstanceEdit edit = owner == null ? editOwnNode(registrar) : InstanceEdit.of(owner);
             String id = CheckTranslator.id(body, name);
             String node = owner == null ? request.callerAddress() : Instances.host(owner.registered());
@@ -200,7 +200,7 @@ final class AgentWrites {
 
     private CompletableFuture<?> report(ConsulRegistrar registrar, String id, HealthStatus status, String output) {
         ConsulRequest request = registrar.request();
-        KnownInstance owner = registrar.lookup().ownerOf(id);
+        ResolvedInstance owner = registrar.lookup().ownerOf(id);
         Instance instance = owner.registered();
         Check check = instance.getChecksList().stream()
                 .filter(each -> each.hasReported() && each.getName().equals(StoredFields.checkName(id)))

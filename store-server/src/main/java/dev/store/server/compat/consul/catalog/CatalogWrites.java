@@ -17,8 +17,8 @@ import dev.store.server.compat.consul.request.ConsulPermissions;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,7 +97,7 @@ final class CatalogWrites {
         if (service != null) {
             edits.put(serviceId, service);
         }
-        KnownInstance record = lookup.record(name);
+        ResolvedInstance record = lookup.record(name);
         InstanceEdit ofNode = InstanceEdit.replacing(
                 ConsulRegistrar.recordOf(node), Stream.ofNullable(record).toList());
         Map<String, InstanceEdit> owners = new LinkedHashMap<>();
@@ -211,14 +211,14 @@ final class CatalogWrites {
     }
 
     /** The instances with an id on the node. If teams use the same id there, the caller means its own. */
-    private List<KnownInstance> withId(String id) {
+    private List<ResolvedInstance> withId(String id) {
         return preferWritable(lookup.on(name).stream()
                 .filter(known -> known.registered().getId().equalsIgnoreCase(id))
                 .toList());
     }
 
-    private List<KnownInstance> preferWritable(List<KnownInstance> found) {
-        List<KnownInstance> own = found.stream().filter(lookup::mayWrite).toList();
+    private List<ResolvedInstance> preferWritable(List<ResolvedInstance> found) {
+        List<ResolvedInstance> own = found.stream().filter(lookup::mayWrite).toList();
         return own.isEmpty() ? found : own;
     }
 
@@ -239,7 +239,7 @@ final class CatalogWrites {
 
     /** A node that is registered under a new name with the same id has been renamed. Consul removes the old one with its services. */
     private List<String> formerNames(CatalogNode node) {
-        KnownService nodes = lookup.services().nodes(lookup.namespace());
+        ResolvedService nodes = lookup.services().nodes(lookup.namespace());
         if (nodes == null || !node.details().has("ID")) {
             return List.of();
         }
@@ -262,7 +262,7 @@ final class CatalogWrites {
         if (check.isEmpty()) {
             return removeNode(name);
         }
-        List<KnownInstance> owners = Stream.concat(Stream.ofNullable(lookup.record(name)), lookup.on(name).stream())
+        List<ResolvedInstance> owners = Stream.concat(Stream.ofNullable(lookup.record(name)), lookup.on(name).stream())
                 .filter(known -> ConsulCheckJson.of(known.state()).stream()
                         .anyMatch(shown -> ConsulCheckJson.id(shown).equalsIgnoreCase(check)))
                 .toList();
@@ -271,8 +271,8 @@ final class CatalogWrites {
 
     /** Deletes the node record last, so that no instance is served without the checks of its node. */
     private CompletableFuture<?> removeNode(String node) {
-        List<KnownInstance> instances = lookup.on(node);
-        KnownInstance record = lookup.record(node);
+        List<ResolvedInstance> instances = lookup.on(node);
+        ResolvedInstance record = lookup.record(node);
         boolean withRecord = record != null && (instances.isEmpty() || lookup.mayWrite(record));
         return ConsulRegistrar.inSequence(instances, registrar::deregister)
                 .thenCompose(done -> ConsulRegistrar.inSequence(

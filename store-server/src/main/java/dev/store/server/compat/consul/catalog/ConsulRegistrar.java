@@ -16,7 +16,7 @@ import dev.store.server.compat.consul.request.ConsulPermissions;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.ResolvedInstance;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +78,7 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
 
     /** An edit of a node's record, which is created if the node has none. */
     InstanceEdit editNode(CatalogNode node) {
-        KnownInstance record = lookup.record(node.name());
+        ResolvedInstance record = lookup.record(node.name());
         return record != null ? InstanceEdit.of(record) : InstanceEdit.replacing(recordOf(node), List.of());
     }
 
@@ -115,7 +115,7 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
         InstanceOrBuilder owner = edit.instance();
         String own = owner.getHost().isEmpty() ? owner.getNode() : owner.getHost();
         return lookup.on(alias.getHost().isEmpty() ? own : alias.getHost()).stream()
-                .map(KnownInstance::registered)
+                .map(ResolvedInstance::registered)
                 .filter(target -> target.getId().equals(alias.getId()))
                 .findFirst()
                 .map(target -> check.toBuilder()
@@ -124,7 +124,7 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
                 .orElse(check);
     }
 
-    CompletableFuture<?> removeCheck(KnownInstance owner, String id) {
+    CompletableFuture<?> removeCheck(ResolvedInstance owner, String id) {
         InstanceEdit edit = InstanceEdit.of(owner);
         edit.removeChecks(id::equalsIgnoreCase);
         return write(edit);
@@ -145,7 +145,7 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
                 known -> removeCheck(known, id));
     }
 
-    CompletableFuture<?> deregister(KnownInstance known) {
+    CompletableFuture<?> deregister(ResolvedInstance known) {
         return request.call(
                 DiscoveryGrpc.getDeregisterMethod(),
                 DeregisterRequest.newBuilder()

@@ -13,7 +13,7 @@ import dev.store.server.compat.consul.model.ConsulCheckJson;
 import dev.store.server.compat.consul.model.ConsulInstanceJson;
 import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
+import dev.store.server.core.records.ResolvedInstance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ public final class InstanceEdit {
     }
 
     /** Starts from an instance that exists. */
-    static InstanceEdit of(KnownInstance present) {
+    static InstanceEdit of(ResolvedInstance present) {
         Instance registered = present.registered();
         InstanceEdit edit = new InstanceEdit(registered, present.state().getModRevision());
         registered.getChecksList().forEach(check -> edit.checks.put(check.getName(), check));
@@ -57,18 +57,18 @@ public final class InstanceEdit {
      *
      * @param others the instances that the definition replaces, which need not have its key
      */
-    public static InstanceEdit replacing(Instance definition, List<KnownInstance> others) {
+    public static InstanceEdit replacing(Instance definition, List<ResolvedInstance> others) {
         InstanceRef ref = Instances.ref(definition);
-        List<KnownInstance> sorted = others.stream()
+        List<ResolvedInstance> sorted = others.stream()
                 .distinct()
-                .sorted(Comparator.comparing((KnownInstance other) ->
+                .sorted(Comparator.comparing((ResolvedInstance other) ->
                                 !Instances.ref(other.registered()).equals(ref))
                         .thenComparing(other -> -other.state().getModRevision()))
                 .toList();
         if (sorted.isEmpty()) {
             return new InstanceEdit(definition, 0);
         }
-        KnownInstance present = sorted.get(0);
+        ResolvedInstance present = sorted.get(0);
         InstanceEdit edit = new InstanceEdit(definition, present.state().getModRevision());
         sorted.stream()
                 .map(other -> Instances.ref(other.registered()))
@@ -166,7 +166,7 @@ public final class InstanceEdit {
      * Before feature level 5, all checks of an instance shared one TTL and one time for deregistration, and each probed port was a port
      * of the instance. This converts that form. A check whose shared TTL has expired stays critical.
      */
-    private void moveOptionsToChecks(KnownInstance present) {
+    private void moveOptionsToChecks(ResolvedInstance present) {
         Instance old = present.registered();
         boolean expired = ConsulCheckJson.hasExpired(present.state());
         checks.replaceAll((name, check) -> {

@@ -9,8 +9,8 @@ import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.request.ConsulBackend;
 import dev.store.server.compat.consul.request.ConsulRequest;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -50,9 +50,9 @@ record CatalogGet(int position, String kind, String node, String id) {
 
     /** The result, from this member's view. The caller must be allowed to read all services. */
     Optional<ObjectNode> find(ConsulRequest request) {
-        KnownServices services = request.backend().services();
+        ServiceDirectory services = request.backend().services();
         String namespace = ConsulBackend.namespace(request);
-        List<KnownInstance> instances = services.onHost(namespace, node);
+        List<ResolvedInstance> instances = services.onHost(namespace, node);
         Stream<CatalogNode> named = Stream.concat(
                 Stream.ofNullable(CatalogNode.find(services, namespace, node, service -> true)),
                 node.equals(request.callerAddress()) ? Stream.of(CatalogNode.ofHost(node)) : Stream.empty());
@@ -84,7 +84,7 @@ record CatalogGet(int position, String kind, String node, String id) {
         return what + "node " + ConsulJson.quoteForError(node) + " doesn't exist";
     }
 
-    private Stream<CatalogNode> withId(Stream<CatalogNode> named, KnownServices services, String namespace) {
+    private Stream<CatalogNode> withId(Stream<CatalogNode> named, ServiceDirectory services, String namespace) {
         Stream<CatalogNode> registered = Stream.ofNullable(services.nodes(namespace))
                 .flatMap(nodes -> nodes.instances().stream())
                 .map(CatalogNode::of);

@@ -9,7 +9,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +54,7 @@ public record CatalogNode(
 
     /** Finds a node by name, ignoring case and considering only visible services; null if there is none. */
     public static @Nullable CatalogNode find(
-            KnownServices services, String namespace, String name, Predicate<String> visible) {
+            ServiceDirectory services, String namespace, String name, Predicate<String> visible) {
         return Stream.concat(
                         Stream.ofNullable(services.node(namespace, name)),
                         services.onHost(namespace, name).stream()

@@ -2,8 +2,8 @@ package dev.store.server.compat.consul.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.server.compat.consul.protocol.ConsulJson;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -15,14 +15,14 @@ import java.util.function.Predicate;
  * Node names and check ids are case-insensitive.
  */
 public final class NodeHealth {
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final String namespace;
     private final Predicate<String> visibleServices;
 
     /** By node and check id: whether the check is critical. */
     private final Map<String, Map<String, Boolean>> nodes = new HashMap<>();
 
-    public NodeHealth(KnownServices services, String namespace, Predicate<String> visibleServices) {
+    public NodeHealth(ServiceDirectory services, String namespace, Predicate<String> visibleServices) {
         this.services = services;
         this.namespace = namespace;
         this.visibleServices = visibleServices;
@@ -58,7 +58,7 @@ public final class NodeHealth {
         if (found != null) {
             found.checks().forEach(check -> add(checks, check));
         }
-        for (KnownInstance known : services.onHost(namespace, node)) {
+        for (ResolvedInstance known : services.onHost(namespace, node)) {
             if (visibleServices.test(known.state().getInstance().getService())) {
                 ConsulCheckJson.of(known.state()).forEach(check -> add(checks, check));
             }

@@ -28,12 +28,12 @@ import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.core.auth.VisibleLeases;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
-import dev.store.server.core.records.NewestLevel;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -64,15 +64,15 @@ public final class ConsulBackend {
 
     private final AdapterCalls calls;
     private final ServerContext core;
-    private final KnownServices services;
-    private final NewestLevel level;
+    private final ServiceDirectory services;
+    private final FeatureLevelCheck level;
     private final DeregisteredIds deregistered = new DeregisteredIds();
 
-    public ConsulBackend(AdapterCalls calls, ServerContext core, KnownServices services) {
+    public ConsulBackend(AdapterCalls calls, ServerContext core, ServiceDirectory services) {
         this.calls = calls;
         this.core = core;
         this.services = services;
-        this.level = new NewestLevel(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
+        this.level = new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
     }
 
     public AdapterCalls calls() {
@@ -148,7 +148,7 @@ public final class ConsulBackend {
     }
 
     /** This member's view of services. A route must filter it by the caller's permissions. */
-    public KnownServices services() {
+    public ServiceDirectory services() {
         return services;
     }
 
@@ -228,7 +228,7 @@ public final class ConsulBackend {
         List<InstanceState> instances = new ArrayList<>();
         long index = 0;
         for (String name : names) {
-            KnownService service = services.service(namespace, name);
+            ResolvedService service = services.service(namespace, name);
             if (service != null) {
                 service.instances().stream().filter(wanted).forEach(instances::add);
                 index = Math.max(index, service.revision());
@@ -257,7 +257,7 @@ public final class ConsulBackend {
                     .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
                     .setCreateRevision(1)
                     .setModRevision(1);
-            KnownInstance node = services.node(namespace, raft.getHost());
+            ResolvedInstance node = services.node(namespace, raft.getHost());
             if (node != null) {
                 state.setNode(node.state())
                         .setStatus(node.state().getStatus())

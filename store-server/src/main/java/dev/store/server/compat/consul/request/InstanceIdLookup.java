@@ -10,8 +10,8 @@ import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.records.KnownInstance;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -28,20 +28,20 @@ import org.jspecify.annotations.Nullable;
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node
  */
-public record InstanceIdLookup(KnownServices services, ConsulPermissions permissions, String host, long revision, DeregisteredIds deregistered) {
+public record InstanceIdLookup(ServiceDirectory services, ConsulPermissions permissions, String host, long revision, DeregisteredIds deregistered) {
     private static final List<String> IMPLIED_CHECKS = List.of("service:", "_service_maintenance:");
 
     public String namespace() {
         return permissions.namespace();
     }
 
-    public boolean mayWrite(KnownInstance known) {
+    public boolean mayWrite(ResolvedInstance known) {
         return permissions.allows(
                 AccessAction.ACCESS_ACTION_WRITE, known.registered().getService());
     }
 
     /** The instances on a node that the caller may know of. */
-    public List<KnownInstance> on(String node) {
+    public List<ResolvedInstance> on(String node) {
         return services.onHost(namespace(), node).stream()
                 .filter(known -> permissions.mayKnowOf(known.registered().getService()))
                 .toList();
@@ -49,7 +49,7 @@ public record InstanceIdLookup(KnownServices services, ConsulPermissions permiss
 
     /** The record of a node; null if it has none. */
     public @Nullable
-    KnownInstance record(String node) {
+    ResolvedInstance record(String node) {
         return services.node(namespace(), node);
     }
 
@@ -71,20 +71,20 @@ public record InstanceIdLookup(KnownServices services, ConsulPermissions permiss
     }
 
     /** The instances that a registration at the agent replaces: those that the caller's host registered under the same id. */
-    public List<KnownInstance> predecessors(Instance instance) {
+    public List<ResolvedInstance> predecessors(Instance instance) {
         return withSameId(
                 instance, known -> isOwn(known.state(), host) && StoredFields.isFromAgent(known.registered()));
     }
 
     /** The instances that a registration in the catalog replaces. Other interfaces use one id in many services of a node. */
-    public List<KnownInstance> catalogPredecessors(Instance instance) {
+    public List<ResolvedInstance> catalogPredecessors(Instance instance) {
         return withSameId(
                 instance,
                 known -> Instances.host(known.registered()).equalsIgnoreCase(instance.getNode())
                         && StoredFields.isFromConsul(known.registered()));
     }
 
-    private List<KnownInstance> withSameId(Instance instance, Predicate<KnownInstance> same) {
+    private List<ResolvedInstance> withSameId(Instance instance, Predicate<ResolvedInstance> same) {
         InstanceRef ref = Instances.ref(instance);
         return services.withId(namespace(), instance.getId()).stream()
                 .filter(known -> Instances.ref(known.registered()).equals(ref) || (mayWrite(known) && same.test(known)))
@@ -92,18 +92,18 @@ public record InstanceIdLookup(KnownServices services, ConsulPermissions permiss
     }
 
     /** The instance with an id; fails if there is none. The caller may lack the permission for the action. */
-    public KnownInstance service(String id, AccessAction action) {
+    public ResolvedInstance service(String id, AccessAction action) {
         return pick(services.withId(namespace(), id), action)
                 .orElseThrow(() -> ConsulException.notFound("Unknown service ID " + ConsulJson.quoteForError(id)
                         + ". Ensure that the service ID is passed, not the service name."));
     }
 
     /** The instance or node record that has a check; fails if there is none. */
-    public KnownInstance ownerOf(String check) {
-        KnownInstance node = record(host);
+    public ResolvedInstance ownerOf(String check) {
+        ResolvedInstance node = record(host);
         // A caller that cannot change the node may have a check of the same id on its service.
-        Optional<KnownInstance> ofNode = Optional.ofNullable(node).filter(known -> has(known, check));
-        List<KnownInstance> candidates = anyWith(check);
+        Optional<ResolvedInstance> ofNode = Optional.ofNullable(node).filter(known -> has(known, check));
+        List<ResolvedInstance> candidates = anyWith(check);
         return ofNode.filter(this::mayWrite)
                 .or(() -> pick(candidates, AccessAction.ACCESS_ACTION_WRITE)
                         .filter(known -> ofNode.isEmpty() || isOwn(known.state(), host)))
@@ -112,8 +112,8 @@ public record InstanceIdLookup(KnownServices services, ConsulPermissions permiss
                         + ". Ensure that the check ID is passed, not the check name."));
     }
 
-    private List<KnownInstance> anyWith(String check) {
-        Stream<KnownInstance> implied = IMPLIED_CHECKS.stream()
+    private List<ResolvedInstance> anyWith(String check) {
+        Stream<ResolvedInstance> implied = IMPLIED_CHECKS.stream()
                 .filter(check::startsWith)
                 .flatMap(prefix -> services.withId(namespace(), check.substring(prefix.length())).stream())
                 .filter(known -> !defines(known, check) && has(known, check));
@@ -122,28 +122,28 @@ public record InstanceIdLookup(KnownServices services, ConsulPermissions permiss
     }
 
     /** Whether Consul's API shows a check with this id, which may stand for heartbeats or maintenance. */
-    static boolean has(KnownInstance known, String check) {
+    static boolean has(ResolvedInstance known, String check) {
         return ConsulCheckJson.of(known.state()).stream()
                 .anyMatch(shown -> ConsulCheckJson.id(shown).equals(check));
     }
 
-    public static boolean defines(KnownInstance known, String check) {
+    public static boolean defines(ResolvedInstance known, String check) {
         String name = StoredFields.checkName(check);
         return known.registered().getChecksList().stream()
                 .anyMatch(each -> each.getName().equals(name));
     }
 
-    private Optional<KnownInstance> pick(List<KnownInstance> candidates, AccessAction action) {
+    private Optional<ResolvedInstance> pick(List<ResolvedInstance> candidates, AccessAction action) {
         return among(candidates, service -> permissions.allows(action, service))
                 .or(() -> among(candidates, permissions::mayKnowOf));
     }
 
-    private Optional<KnownInstance> among(List<KnownInstance> candidates, Predicate<String> visible) {
-        List<KnownInstance> matching = candidates.stream()
+    private Optional<ResolvedInstance> among(List<ResolvedInstance> candidates, Predicate<String> visible) {
+        List<ResolvedInstance> matching = candidates.stream()
                 .filter(known -> !StoredFields.source(known.registered()).equals(StoredFields.CATALOG))
                 .filter(known -> visible.test(known.registered().getService()))
                 .toList();
-        Optional<KnownInstance> own = matching.stream()
+        Optional<ResolvedInstance> own = matching.stream()
                 .filter(known -> isOwn(known.state(), host))
                 .max(Comparator.comparingLong(known -> known.state().getModRevision()));
         return own.isPresent() || matching.size() != 1

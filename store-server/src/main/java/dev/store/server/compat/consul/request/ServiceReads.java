@@ -13,7 +13,7 @@ import dev.store.server.compat.consul.model.ConsulInstanceJson;
 import dev.store.server.compat.consul.model.ServiceDefinitionTranslator;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.PermissionChecks;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
@@ -112,7 +112,7 @@ public final class ServiceReads {
     private static Result withMembers(ConsulRequest request, Result found) {
         List<InstanceState> instances = new ArrayList<>(found.instances);
         instances.addAll(request.backend().members(ConsulBackend.namespace(request)));
-        KnownService nodes = request.backend().services().nodes(ConsulBackend.namespace(request));
+        ResolvedService nodes = request.backend().services().nodes(ConsulBackend.namespace(request));
         long index = Math.max(found.index, nodes == null ? 0 : nodes.revision());
         return new Result(
                 instances, nodes == null ? List.of() : nodes.instances(), index, Math.max(index, found.revision));

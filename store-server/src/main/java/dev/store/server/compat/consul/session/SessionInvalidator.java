@@ -16,7 +16,7 @@ import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.compat.consul.model.SessionRecord;
 import dev.store.server.compat.consul.request.LocalLockState;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,14 +35,14 @@ public final class SessionInvalidator {
     private static final int SESSIONS_IN_FLIGHT = 32;
 
     private final ServerContext core;
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final LocalLockState member;
 
     private record Watched(SessionId id, SessionRecord session, long createRevision) {}
 
     private record Failed(Watched watched, String reason) {}
 
-    public SessionInvalidator(ServerContext core, KnownServices services, LocalLockState member) {
+    public SessionInvalidator(ServerContext core, ServiceDirectory services, LocalLockState member) {
         this.core = core;
         this.services = services;
         this.member = member;

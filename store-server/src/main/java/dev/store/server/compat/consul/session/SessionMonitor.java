@@ -2,7 +2,7 @@ package dev.store.server.compat.consul.session;
 
 import dev.store.raft.lease.LeaseState;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One pass runs at a time for a namespace. All changes during a pass share the next one.
  */
-public final class SessionMonitor implements KnownServices.Changes {
+public final class SessionMonitor implements ServiceDirectory.ChangeListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionMonitor.class);
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -50,8 +50,8 @@ public final class SessionMonitor implements KnownServices.Changes {
         this.invalidator = invalidator;
     }
 
-    public void start(KnownServices services) {
-        services.follow(this);
+    public void start(ServiceDirectory services) {
+        services.addListener(this);
         core.threads().every(Duration.ofSeconds(1), "consul-sessions", this::tick);
     }
 

@@ -3,7 +3,7 @@ package dev.store.server.compat.xds.resource;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -35,7 +35,7 @@ final class CalledPort {
     }
 
     /** Whether a proxy must send the gRPC calls of a service to another port than its other requests. */
-    static boolean hasSeparateGrpcPort(@Nullable KnownService service) {
+    static boolean hasSeparateGrpcPort(@Nullable ResolvedService service) {
         return service != null
                 && service.instances().stream()
                         .map(InstanceState::getInstance)

@@ -17,7 +17,7 @@ import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.OutlierDetection;
 import dev.store.server.compat.xds.v3.Percent;
 import dev.store.server.compat.xds.v3.SelfConfigSource;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ final class ClusterBuilder {
         } else if (ports.stream().anyMatch(CalledPort::isEncrypted)) {
             cluster.addTransportSocketMatches(TransportSocketBuilder.forTlsOnlyPorts(http2));
         }
-        KnownService service = serviceState.service();
+        ResolvedService service = serviceState.service();
         if (nodeInfo.isProxy() && service != null) {
             // Below the protection threshold, the registry reports all instances as healthy. The proxy's panic
             // threshold gets the same value.
@@ -85,7 +85,7 @@ final class ClusterBuilder {
     }
 
     private static List<Port> ports(
-            @Nullable KnownService service, ResourceName name, NodeInfo nodeInfo, boolean encrypted) {
+            @Nullable ResolvedService service, ResourceName name, NodeInfo nodeInfo, boolean encrypted) {
         List<Port> ports = new ArrayList<>();
         for (InstanceState state : service == null ? List.<InstanceState>of() : service.instances()) {
             Port port = CalledPort.of(state.getInstance(), name.port(), nodeInfo, encrypted);

@@ -15,7 +15,7 @@ import dev.store.server.compat.xds.v3.LbEndpoint;
 import dev.store.server.compat.xds.v3.Locality;
 import dev.store.server.compat.xds.v3.LocalityLbEndpoints;
 import dev.store.server.compat.xds.v3.SocketAddress;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -67,7 +67,7 @@ final class EndpointBuilder {
             NodeInfo nodeInfo,
             Function<String, @Nullable String> addresses) {
         ClusterLoadAssignment.Builder all = ClusterLoadAssignment.newBuilder().setClusterName(name.written());
-        KnownService service = serviceState.service();
+        ResolvedService service = serviceState.service();
         if (service == null) {
             return all.build();
         }
@@ -109,9 +109,9 @@ final class EndpointBuilder {
         return all.build();
     }
 
-    private static List<InstanceState> selected(ResourceName name, KnownService service, ServiceState definer) {
+    private static List<InstanceState> selected(ResourceName name, ResolvedService service, ServiceState definer) {
         if (name.subset().isEmpty()) {
-            return service.servingAnyone();
+            return service.servingDefaultVersion();
         }
         TrafficSubset subset =
                 TrafficShares.subset(definer.policy(), name.subset()).orElse(null);

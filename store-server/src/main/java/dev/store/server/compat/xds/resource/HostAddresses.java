@@ -4,7 +4,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.records.HostAddress;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Map;
@@ -63,7 +63,7 @@ public final class HostAddresses {
      * Whether the first lookup has finished or timed out for all host names of a service. Starts the missing lookups,
      * which notify the listener when they finish.
      */
-    boolean isResolved(KnownService service, ServiceKey serviceKey) {
+    boolean isResolved(ResolvedService service, ServiceKey serviceKey) {
         boolean all = true;
         for (InstanceState state : service.serving()) {
             String name = state.getInstance().getAddress();

@@ -3,8 +3,8 @@ package dev.store.server.compat.xds.resource;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.Map;
 import java.util.Objects;
@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * port. Most changes of instances affect neither, and then cause no work for the route tables.
  */
 public final class ServiceOutline {
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final TrafficPolicies policies;
 
     /** For each namespace that a proxy subscribes to: its services, and whether each has a separate gRPC port. */
     private final Map<String, Map<String, Boolean>> tracked = new ConcurrentHashMap<>();
 
-    public ServiceOutline(KnownServices services, TrafficPolicies policies) {
+    public ServiceOutline(ServiceDirectory services, TrafficPolicies policies) {
         this.services = services;
         this.policies = policies;
     }
@@ -50,7 +50,7 @@ public final class ServiceOutline {
         if (known == null) {
             return false;
         }
-        KnownService service = services.service(serviceKey.namespace(), serviceKey.service());
+        ResolvedService service = services.service(serviceKey.namespace(), serviceKey.service());
         if (service == null) {
             return known.remove(serviceKey.service()) != null || policyChanged;
         }

@@ -2,7 +2,7 @@ package dev.store.server.compat.xds.resource;
 
 import dev.store.api.v1.Balancing;
 import dev.store.api.v1.TrafficPolicy;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param service null if it has no instances and no policy, or if the client may not read it
  * @param policy its traffic policy; the default instance if it has none
  */
-record ServiceState(@Nullable KnownService service, TrafficPolicy policy) {
+record ServiceState(@Nullable ResolvedService service, TrafficPolicy policy) {
     /** The load balancing algorithm: that of the traffic policy, or else that of the service. */
     Balancing balancing() {
         return policy.getBalancing() != Balancing.BALANCING_UNSPECIFIED || service == null

@@ -20,7 +20,7 @@ import dev.store.server.compat.xds.v3.StringMatcher;
 import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ public final class TransportSocketBuilder {
     }
 
     /** Whether all instances have a TLS port. A client cannot mix TLS and plaintext within a cluster. */
-    private static boolean allInstancesHaveTls(ResourceName name, @Nullable KnownService service, NodeInfo nodeInfo) {
+    private static boolean allInstancesHaveTls(ResourceName name, @Nullable ResolvedService service, NodeInfo nodeInfo) {
         return service != null
                 && !service.instances().isEmpty()
                 && service.instances().stream().allMatch(state -> {
@@ -91,7 +91,7 @@ public final class TransportSocketBuilder {
         if (serviceState.policy().getTls().getMode() == Encryption.ENCRYPTION_MUTUAL) {
             return true;
         }
-        KnownService service = serviceState.service();
+        ResolvedService service = serviceState.service();
         List<Port> registered = service == null
                 ? List.of()
                 : service.instances().stream()

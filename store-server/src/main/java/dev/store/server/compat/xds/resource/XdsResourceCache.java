@@ -7,8 +7,8 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource.Inputs;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.lang.ref.ReferenceQueue;
@@ -46,7 +46,7 @@ public final class XdsResourceCache {
         }
     }
 
-    private final KnownServices services;
+    private final ServiceDirectory services;
     private final TrafficPolicies policies;
     private final HostAddresses addresses;
     private final ServiceOutline outline;
@@ -54,7 +54,7 @@ public final class XdsResourceCache {
     private final Map<Key, CacheEntry> cache = new ConcurrentHashMap<>();
     private final ReferenceQueue<VersionedResource> collected = new ReferenceQueue<>();
 
-    public XdsResourceCache(KnownServices services, TrafficPolicies policies, HostAddresses addresses, ServiceOutline outline) {
+    public XdsResourceCache(ServiceDirectory services, TrafficPolicies policies, HostAddresses addresses, ServiceOutline outline) {
         this.outline = outline;
         this.services = services;
         this.policies = policies;
@@ -82,7 +82,7 @@ public final class XdsResourceCache {
         if (known && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
             return null;
         }
-        KnownService service = known ? services.service(name.namespace(), name.service()) : null;
+        ResolvedService service = known ? services.service(name.namespace(), name.service()) : null;
         TrafficVersion own = orNone(known ? policies.policyFor(client, name.namespace(), name.service()) : null);
         TrafficVersion definer = known && !name.definer().equals(name.service()) ? definer(name, client) : own;
         Inputs origin = !known || (kind == ResourceKind.LISTENER && !name.isServer())
@@ -168,7 +168,7 @@ public final class XdsResourceCache {
     }
 
     private boolean areAddressesResolved(ResourceName name) {
-        KnownService service = services.service(name.namespace(), name.service());
+        ResolvedService service = services.service(name.namespace(), name.service());
         return service == null || addresses.isResolved(service, new ServiceKey(name.namespace(), name.service()));
     }
 

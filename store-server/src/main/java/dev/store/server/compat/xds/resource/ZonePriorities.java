@@ -2,7 +2,7 @@ package dev.store.server.compat.xds.resource;
 
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServicePolicy;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,7 +17,7 @@ final class ZonePriorities {
 
     /** The priority of each instance, in the order of the list. The numbers may have gaps. */
     static int[] priorities(List<InstanceState> instances, NodeInfo nodeInfo, ServiceState serviceState) {
-        KnownService service = serviceState.service();
+        ResolvedService service = serviceState.service();
         ServicePolicy policy = service == null ? ServicePolicy.getDefaultInstance() : service.policy();
         List<String> failover = serviceState.policy().getFailoverZonesList();
         boolean noLocality = nodeInfo.zone().isEmpty() && nodeInfo.region().isEmpty();

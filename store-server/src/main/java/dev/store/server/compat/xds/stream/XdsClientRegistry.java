@@ -5,7 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.core.records.ChangeFanOut;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The registry of this member's xDS clients, indexed by the services that they subscribe to. The thread that updates
  * the views only records what has changed. Another thread notifies the affected subscribers, and no others.
  */
-public final class XdsClientRegistry implements KnownServices.Changes, TrafficPolicies.Listener {
+public final class XdsClientRegistry implements ServiceDirectory.ChangeListener, TrafficPolicies.Listener {
     /** A generous estimate of the memory for one subscription. */
     static final int RESOURCE_BYTES = 200;
 

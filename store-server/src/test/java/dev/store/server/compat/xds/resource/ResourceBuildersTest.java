@@ -24,7 +24,7 @@ import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.TokenBucket;
 import dev.store.server.compat.xds.v3.VirtualHost;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,8 +73,8 @@ class ResourceBuildersTest {
                 .build();
     }
 
-    private static KnownService service(InstanceState... instances) {
-        return new KnownService(
+    private static ResolvedService service(InstanceState... instances) {
+        return new ResolvedService(
                 "shop", 7, ServicePolicy.getDefaultInstance(), 30, false, List.of(instances), List.of(instances));
     }
 
@@ -306,7 +306,7 @@ class ResourceBuildersTest {
 
     @Test
     void aProxySendsGrpcCallsToTheGrpcPort() {
-        KnownService service = service(instance("127.0.0.1", "a", 0));
+        ResolvedService service = service(instance("127.0.0.1", "a", 0));
         ServiceState serviceState = new ServiceState(service, TrafficPolicy.getDefaultInstance());
         ResourceName grpc = name(name("shop").cluster("shop", "", CalledPort.hasSeparateGrpcPort(service)));
 

@@ -15,7 +15,7 @@ import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
-import dev.store.server.core.records.KnownService;
+import dev.store.server.core.records.ResolvedService;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class TransportSocketBuilderTest {
     private static ServiceState serviceState(Encryption mode, List<Port> one, List<Port> other) {
         List<InstanceState> instances = List.of(instance(one), instance(other));
         return new ServiceState(
-                new KnownService("shop", 7, ServicePolicy.getDefaultInstance(), 30, false, instances, instances),
+                new ResolvedService("shop", 7, ServicePolicy.getDefaultInstance(), 30, false, instances, instances),
                 TrafficPolicy.newBuilder()
                         .setTls(TrafficTls.newBuilder().setMode(mode))
                         .build());

@@ -18,8 +18,8 @@ import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.concurrent.HostResolver;
-import dev.store.server.core.records.KnownService;
-import dev.store.server.core.records.KnownServices;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.GrayPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import dev.store.server.testing.AnswersTaken;
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * An in-memory xDS control plane without a member. Everything runs on the test's thread, and the test controls the
  * clock.
  */
-final class InMemoryControlPlane implements KnownServices, TrafficPolicies, XdsContext.Freshness {
+final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, XdsContext.Freshness {
     static final String NAMESPACE = "default";
 
-    private final NavigableMap<String, KnownService> services = new TreeMap<>();
+    private final NavigableMap<String, ResolvedService> services = new TreeMap<>();
     final XdsClientRegistry registry;
     private final XdsContext context;
     private long revision;
@@ -101,7 +101,7 @@ final class InMemoryControlPlane implements KnownServices, TrafficPolicies, XdsC
         revision++;
         services.put(
                 service,
-                new KnownService(
+                new ResolvedService(
                         service,
                         revision,
                         ServicePolicy.getDefaultInstance(),
@@ -132,7 +132,7 @@ final class InMemoryControlPlane implements KnownServices, TrafficPolicies, XdsC
     }
 
     @Override
-    public @Nullable KnownService service(String namespace, String name) {
+    public @Nullable ResolvedService service(String namespace, String name) {
         return services.get(name);
     }
 
@@ -147,7 +147,7 @@ final class InMemoryControlPlane implements KnownServices, TrafficPolicies, XdsC
     }
 
     @Override
-    public void follow(Changes changes) {}
+    public void addListener(ChangeListener changes) {}
 
     @Override
     public @Nullable TrafficVersion policy(String namespace, String service) {

@@ -18,20 +18,20 @@ import java.util.function.BooleanSupplier;
  * all records in memory, so exceeding the budget would crash all members, and again at each restart. Commands that
  * replace, renew or delete records are still accepted.
  */
-final class RoomForRecords {
+final class RecordMemoryLimit {
     private final List<RecordView> views;
     private volatile BooleanSupplier full = () -> false;
 
-    RoomForRecords(List<RecordView> views) {
+    RecordMemoryLimit(List<RecordView> views) {
         this.views = views;
     }
 
-    void within(BooleanSupplier memoryIsFull) {
+    void setOverallBudget(BooleanSupplier memoryIsFull) {
         full = memoryIsFull;
     }
 
     /** The error for a command that must not be proposed; otherwise empty. */
-    Optional<StoreException> refusal(Command command) {
+    Optional<StoreException> rejection(Command command) {
         boolean allFull = full.getAsBoolean();
         String namespace = Scope.records(command.getNamespace()).namespace();
         for (RecordView view : views) {

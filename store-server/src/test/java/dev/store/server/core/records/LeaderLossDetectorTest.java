@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests that streams are closed after a member loses contact with the leader. */
-class CutOffTest {
+class LeaderLossDetectorTest {
     private final AtomicBoolean leader = new AtomicBoolean(true);
     private final AtomicLong nanos = new AtomicLong(-5);
     private final List<StoreException> ended = new ArrayList<>();
-    private final CutOff cutOff = new CutOff(leader::get, nanos::get, ended::add);
+    private final LeaderLossDetector cutOff = new LeaderLossDetector(leader::get, nanos::get, ended::add);
 
     private void seconds(int count) {
         for (int i = 0; i < count; i++) {
@@ -26,7 +26,7 @@ class CutOffTest {
     }
 
     @Test
-    void streamsEndWhenNoLeaderWasHeardOfForTenSecondsAndOnlyThen() {
+    void streamsCloseOnlyAfterTenSecondsWithoutALeader() {
         seconds(60);
         leader.set(false);
         seconds(9);

@@ -17,7 +17,7 @@ import java.util.List;
  * @param serving the instances of any version that receive traffic: those that are neither draining nor unhealthy,
  *     unless the service is protected
  */
-public record KnownService(
+public record ResolvedService(
         String name,
         long revision,
         ServicePolicy policy,
@@ -25,7 +25,7 @@ public record KnownService(
         boolean isProtected,
         List<InstanceState> instances,
         List<InstanceState> serving) {
-    public KnownService {
+    public ResolvedService {
         instances = List.copyOf(instances);
         serving = List.copyOf(serving);
     }
@@ -34,7 +34,7 @@ public record KnownService(
      * The instances for a client that requests no version: all serving instances, or those of the policy's default
      * version.
      */
-    public List<InstanceState> servingAnyone() {
+    public List<InstanceState> servingDefaultVersion() {
         String version = policy.getDefaultVersion();
         return version.isEmpty()
                 ? serving

@@ -10,4 +10,4 @@ import dev.store.api.v1.InstanceState;
  *     client: its checks may hold secrets
  * @param state the instance as clients see it: without those secrets, and draining if its node drains
  */
-public record KnownInstance(Instance registered, InstanceState state) {}
+public record ResolvedInstance(Instance registered, InstanceState state) {}

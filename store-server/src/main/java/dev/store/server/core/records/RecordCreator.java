@@ -4,27 +4,27 @@ import dev.store.raft.keyspace.KeyRecord;
 
 /**
  * The creator of a record, and the address it came from. The keyspace stores only the last writer, so a record that
- * another principal rewrites {@linkplain #noted stores} its creator itself.
+ * another principal rewrites {@linkplain #stored stores} its creator itself.
  *
  * @param principal empty for an anonymous caller
  * @param address the IP address; empty if it is unknown
  * @param via the interface; empty for Store's own API
  */
-public record Maker(String principal, String address, String via) {
+public record RecordCreator(String principal, String address, String via) {
     private static final String ANONYMOUS = "anonymous";
 
     /**
      * Returns the creator of a record.
      *
-     * @param noted the creator that is stored in the record; empty if the record was written only once
+     * @param stored the creator that is stored in the record; empty if the record was written only once
      */
-    public static Maker of(KeyRecord record, String noted, String address, String via) {
-        String principal = noted.isEmpty() ? record.modifiedBy() : noted.equals(ANONYMOUS) ? "" : noted;
-        return new Maker(principal, address, via);
+    public static RecordCreator of(KeyRecord record, String stored, String address, String via) {
+        String principal = stored.isEmpty() ? record.modifiedBy() : stored.equals(ANONYMOUS) ? "" : stored;
+        return new RecordCreator(principal, address, via);
     }
 
     /** The value under which a rewritten record stores its creator. */
-    public static String noted(String principal) {
+    public static String stored(String principal) {
         return principal.isEmpty() ? ANONYMOUS : principal;
     }
 }

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Read access to this member's in-memory view of services, for protocol adapters. Thread-safe. The view is at revision
  * {@link Records#reached}; a caller that needs newer data first waits with {@link Records#fresh}.
  */
-public interface KnownServices {
+public interface ServiceDirectory {
     /** The current state of a service; null if it is unknown. The same object is returned until the service changes. */
     @Nullable
-    KnownService service(String namespace, String name);
+    ResolvedService service(String namespace, String name);
 
     /** The names of the services in a namespace. The set may change during iteration. */
     NavigableSet<String> names(String namespace);
@@ -24,27 +24,27 @@ public interface KnownServices {
     Set<String> namespaces();
 
     /** The records of the nodes of a namespace, as the instances of a service; null if there has never been one. */
-    default @Nullable KnownService nodes(String namespace) {
+    default @Nullable ResolvedService nodes(String namespace) {
         return null;
     }
 
     /** The record of a node, whose name may be in any letter case; null if the node has none. */
-    default @Nullable KnownInstance node(String namespace, String name) {
+    default @Nullable ResolvedInstance node(String namespace, String name) {
         return null;
     }
 
     /** The instances on a {@linkplain Instances#host node}, whose name may be in any letter case. */
-    default List<KnownInstance> onHost(String namespace, String host) {
+    default List<ResolvedInstance> onHost(String namespace, String host) {
         return scan(namespace, instance -> Instances.host(instance).equalsIgnoreCase(host));
     }
 
     /** The instances with an id, in all services and on all nodes. */
-    default List<KnownInstance> withId(String namespace, String id) {
+    default List<ResolvedInstance> withId(String namespace, String id) {
         return scan(namespace, instance -> instance.getId().equals(id));
     }
 
     /** The instances, without the records of nodes, that have a check of this name. */
-    default List<KnownInstance> withCheck(String namespace, String check) {
+    default List<ResolvedInstance> withCheck(String namespace, String check) {
         return scan(namespace, instance -> instance.getChecksList().stream()
                 .anyMatch(one -> one.getName().equals(check)));
     }
@@ -55,23 +55,23 @@ public interface KnownServices {
     }
 
     /** Searches without an index; the registry overrides the methods that use this. */
-    private List<KnownInstance> scan(String namespace, Predicate<Instance> wanted) {
+    private List<ResolvedInstance> scan(String namespace, Predicate<Instance> wanted) {
         return names(namespace).stream()
                 .flatMap(name -> Stream.ofNullable(service(namespace, name)))
                 .flatMap(service -> service.instances().stream())
                 .filter(state -> wanted.test(state.getInstance()))
-                .map(state -> new KnownInstance(state.getInstance(), state))
+                .map(state -> new ResolvedInstance(state.getInstance(), state))
                 .toList();
     }
 
     /** Registers a listener for all later changes. */
-    void follow(Changes changes);
+    void addListener(ChangeListener changes);
 
     /**
      * A listener for changes. It runs on the thread that feeds all views, so it must only hand work over to another
      * thread.
      */
-    interface Changes {
+    interface ChangeListener {
         /**
          * These services have changed or were deleted. If the set contains {@link Instances#NODES}, a node has changed.
          */

@@ -16,57 +16,57 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests that new records are rejected when their memory budget is full. */
-class RoomForRecordsTest {
+class RecordMemoryLimitTest {
     private static final ByteString KNOWN = RecordKey.of(RecordKind.INSTANCE, "known");
     private static final ByteString NEW = RecordKey.of(RecordKind.INSTANCE, "new");
 
     private final ViewMemory memory = new ViewMemory("things", 1_000);
-    private final RoomForRecords room = new RoomForRecords(List.of(new OneKnown(memory)));
+    private final RecordMemoryLimit room = new RecordMemoryLimit(List.of(new OneKnown(memory)));
 
     private static Command command(RecordCommand command) {
         return command.build();
     }
 
     @Test
-    void whatAddsRecordsIsRefusedOnceTheMemoryIsUsedUp() {
+    void newRecordsAreRejectedWhenTheViewsBudgetIsFull() {
         Command adds = command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")));
-        memory.holds(999);
-        assertThat(room.refusal(adds)).isEmpty();
+        memory.setHeldBytes(999);
+        assertThat(room.rejection(adds)).isEmpty();
 
-        memory.holds(1_000);
+        memory.setHeldBytes(1_000);
 
-        assertThat(room.refusal(adds)).hasValueSatisfying(refusal -> {
+        assertThat(room.rejection(adds)).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
             assertThat(refusal)
                     .hasMessage("memory for things: 1000 bytes (expected: less than 1000; delete some, or raise -Xmx"
                             + " on all members)");
         });
-        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
+        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
                 .as("within another transaction")
                 .isPresent();
     }
 
     @Test
-    void whatAddsRecordsIsRefusedWhereAllElseLeavesNoRoom() {
-        room.within(() -> true);
+    void newRecordsAreRejectedWhenTheOverallBudgetIsFull() {
+        room.setOverallBudget(() -> true);
 
-        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
+        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
                 .hasValueSatisfying(
                         refusal -> assertThat(refusal).hasMessageContaining("the overall memory budget is full"));
-        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
+        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
                 .isEmpty();
     }
 
     @Test
-    void whatReplacesOrRemovesOrIsOfAnotherViewGoesOn() {
-        memory.holds(5_000);
+    void replacementsDeletesAndOtherViewsAreAccepted() {
+        memory.setHeldBytes(5_000);
 
-        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
+        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
                 .isEmpty();
-        assertThat(room.refusal(
+        assertThat(room.rejection(
                         command(RecordCommand.by(Caller.job("test")).delete(NEW).touch(NEW))))
                 .isEmpty();
-        assertThat(room.refusal(command(RecordCommand.by(Caller.job("test"))
+        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test"))
                         .put(RecordKey.of(RecordKind.HEARTBEAT, "new"), StringValue.of("x")))))
                 .isEmpty();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * may not have such an entry yet, so this class commits empty ones. Only the first query waits for the leader to poll
  * the members. In a cluster that really has older members, later queries cost at most one empty entry per second.
  */
-public final class NewestLevel {
+public final class FeatureLevelCheck {
     private static final Caller JOB = Caller.job("feature-level");
     /** The leader polls the members once a second. */
     private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
@@ -31,7 +31,7 @@ public final class NewestLevel {
     private @Nullable CompletableFuture<Boolean> probe;
     private long probedNanos;
 
-    public NewestLevel(Replica replica, Records records, int level) {
+    public FeatureLevelCheck(Replica replica, Records records, int level) {
         this.replica = replica;
         this.records = records;
         this.level = level;

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  * still accepted, and last for the same period, because stale data is better than none while the whole cluster has no
  * leader.
  */
-public final class CutOff implements Runnable {
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+public final class LeaderLossDetector implements Runnable {
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final BooleanSupplier hearsLeader;
     private final LongSupplier nanoClock;
@@ -24,7 +24,7 @@ public final class CutOff implements Runnable {
     /**
      * @param end closes all streams with an error
      */
-    public CutOff(BooleanSupplier hearsLeader, LongSupplier nanoClock, Consumer<StoreException> end) {
+    public LeaderLossDetector(BooleanSupplier hearsLeader, LongSupplier nanoClock, Consumer<StoreException> end) {
         this.hearsLeader = hearsLeader;
         this.nanoClock = nanoClock;
         this.end = end;
@@ -37,11 +37,11 @@ public final class CutOff implements Runnable {
         long now = nanoClock.getAsLong();
         if (hearsLeader.getAsBoolean()) {
             heardNanos = now;
-        } else if (now - heardNanos >= PATIENCE.toNanos()) {
+        } else if (now - heardNanos >= TIMEOUT.toNanos()) {
             heardNanos = now;
             end.accept(new StoreException(
                     ErrorCode.NOT_READY,
-                    "the member has had no contact with a leader for " + PATIENCE.toSeconds()
+                    "the member has had no contact with a leader for " + TIMEOUT.toSeconds()
                             + " s, so its data may be stale (expected: a retry on another member)"));
         }
     }
