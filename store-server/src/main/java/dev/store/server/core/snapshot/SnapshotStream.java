@@ -27,15 +27,15 @@ import org.slf4j.LoggerFactory;
  * Streams one snapshot file with backpressure, followed by its checksum.
  *
  * <p>While the file is being written, empty chunks serve as heartbeats for a client that asked for them. After that the
- * client must read at least {@value #LEAST_BYTES} bytes within {@value #LOOKS} progress checks, so that a stalled
+ * client must read at least {@value #MIN_PROGRESS_BYTES} bytes within {@value #MAX_SLOW_CHECKS} progress checks, so that a stalled
  * client does not hold the file and a stream slot forever.
  */
 final class SnapshotStream extends ResponseStream<SnapshotChunk> {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStream.class);
 
-    static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
-    static final int LOOKS = 6;
-    static final long LEAST_BYTES = 1 << 20;
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    static final int MAX_SLOW_CHECKS = 6;
+    static final long MIN_PROGRESS_BYTES = 1 << 20;
 
     private static final int CHUNK_BYTES = 256 * 1024;
 
@@ -45,13 +45,13 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
 
     private volatile @Nullable Copy copy;
     private volatile boolean writing;
-    private volatile boolean looked;
-    private @Nullable ScheduledFuture<?> looks;
+    private volatile boolean checkDue;
+    private @Nullable ScheduledFuture<?> checks;
 
     // Accessed only by the pump.
     private @Nullable InputStream in;
     private long taken;
-    private int slowLooks;
+    private int slowChecks;
 
     /** The file to stream, and whether it is known to contain all acknowledged writes. */
     private record Copy(SnapshotFile file, boolean current) {}
@@ -68,22 +68,22 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
 
     /** Starts the heartbeats and progress checks, the first one immediately. Does nothing the second time. */
     synchronized void prepare(ScheduledExecutorService timer) {
-        if (looks == null) {
-            looks = timer.scheduleWithFixedDelay(
-                    this::look, BETWEEN_LOOKS.toMillis(), BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
-            var unused = whenClosed().thenRun(this::stopLooking);
-            look();
+        if (checks == null) {
+            checks = timer.scheduleWithFixedDelay(
+                    this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = whenClosed().thenRun(this::stopChecks);
+            check();
         }
     }
 
-    private synchronized void stopLooking() {
-        if (looks != null) {
-            looks.cancel(false);
+    private synchronized void stopChecks() {
+        if (checks != null) {
+            checks.cancel(false);
         }
     }
 
-    private void look() {
-        looked = true;
+    private void check() {
+        checkDue = true;
         wake();
     }
 
@@ -113,11 +113,11 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
 
     @Override
     protected void work() throws IOException {
-        boolean look = looked;
-        looked = false;
+        boolean check = checkDue;
+        checkDue = false;
         Copy made = copy;
         if (made == null) {
-            if (look && heartbeats && isWritable()) {
+            if (check && heartbeats && isWritable()) {
                 call().onNext(SnapshotChunk.getDefaultInstance());
             }
             return;
@@ -125,20 +125,20 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
         while (isWritable()) {
             writeChunk(made);
         }
-        if (look && !whenClosed().isDone()) {
-            demandProgress();
+        if (check && !whenClosed().isDone()) {
+            requireProgress();
         }
     }
 
-    private void demandProgress() {
-        if (taken >= LEAST_BYTES) {
+    private void requireProgress() {
+        if (taken >= MIN_PROGRESS_BYTES) {
             taken = 0;
-            slowLooks = 0;
-        } else if (++slowLooks >= LOOKS) {
+            slowChecks = 0;
+        } else if (++slowChecks >= MAX_SLOW_CHECKS) {
             throw new StoreException(
                     ErrorCode.STREAM_EXPIRED,
                     "snapshot: " + taken + " bytes read in "
-                            + BETWEEN_LOOKS.multipliedBy(LOOKS).toSeconds() + " s (expected: at least " + LEAST_BYTES
+                            + CHECK_INTERVAL.multipliedBy(MAX_SLOW_CHECKS).toSeconds() + " s (expected: at least " + MIN_PROGRESS_BYTES
                             + ")");
         }
     }

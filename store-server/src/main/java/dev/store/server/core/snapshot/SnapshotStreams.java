@@ -31,11 +31,11 @@ public final class SnapshotStreams {
     private static final int MAX_STREAMS = 2;
 
     /** How long to wait for a quorum before taking a snapshot that may be stale. It is long enough for an election. */
-    private static final Duration CURRENT_WITHIN = Duration.ofSeconds(5);
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(5);
 
     private final Replica replica;
     private final ResponseHeaders headers;
-    private final Path folder;
+    private final Path directory;
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final Semaphore permits = new Semaphore(MAX_STREAMS);
@@ -44,26 +44,26 @@ public final class SnapshotStreams {
     /**
      * Creates the directory, and deletes any files that an earlier process left in it.
      *
-     * @param folder a directory for temporary files only, on the same file system as the data
+     * @param directory a directory for temporary files only, on the same file system as the data
      * @param executor writes to the streams
      * @param timer runs their heartbeats and progress checks
      */
     public SnapshotStreams(
-            Replica replica, ResponseHeaders headers, Path folder, Executor executor, ScheduledExecutorService timer) {
+            Replica replica, ResponseHeaders headers, Path directory, Executor executor, ScheduledExecutorService timer) {
         this.replica = replica;
         this.headers = headers;
-        this.folder = folder;
+        this.directory = directory;
         this.executor = executor;
         this.timer = timer;
         try {
-            Files.createDirectories(folder);
-            try (DirectoryStream<Path> left = Files.newDirectoryStream(folder)) {
+            Files.createDirectories(directory);
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(directory)) {
                 for (Path file : left) {
                     Files.deleteIfExists(file);
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("snapshot exports: " + folder + " cannot be emptied", e);
+            throw new UncheckedIOException("snapshot exports: " + directory + " cannot be emptied", e);
         }
     }
 
@@ -85,7 +85,7 @@ public final class SnapshotStreams {
                     ErrorCode.OVERLOADED,
                     "snapshots being sent: " + MAX_STREAMS + " (expected: fewer, try again later)");
         }
-        Path file = folder.resolve("snapshot-" + number.incrementAndGet() + ".part");
+        Path file = directory.resolve("snapshot-" + number.incrementAndGet() + ".part");
         SnapshotStream stream = new SnapshotStream(call, headers, executor, request.getHeartbeats());
         stream.listen();
         var unused = stream.whenClosed().whenComplete((done, failure) -> {
@@ -117,7 +117,7 @@ public final class SnapshotStreams {
 
     /** Catches up with the leader, and completes with whether this member has applied all acknowledged writes. */
     private CompletableFuture<Boolean> current(boolean demanded) {
-        return replica.fresh(ReadOptions.getDefaultInstance(), CURRENT_WITHIN)
+        return replica.fresh(ReadOptions.getDefaultInstance(), QUORUM_TIMEOUT)
                 .thenApply(revision -> true)
                 .exceptionallyCompose(failure -> {
                     if (demanded) {

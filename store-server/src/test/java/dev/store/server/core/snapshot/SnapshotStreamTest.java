@@ -31,7 +31,7 @@ class SnapshotStreamTest {
     private final SnapshotStream stream = newStream(true);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @AfterEach
     void stop() {
@@ -43,14 +43,14 @@ class SnapshotStreamTest {
     }
 
     private SnapshotFile file(int bytes) throws IOException {
-        Path file = Files.write(folder.resolve("copy"), new byte[bytes]);
+        Path file = Files.write(directory.resolve("copy"), new byte[bytes]);
         return new SnapshotFile(file, bytes, new LogPosition(1, 7), 5);
     }
 
     @Test
-    void whoWaitsForTheCopyIsToldThatItIsBeingMade() throws IOException {
+    void heartbeatsAreSentWhileTheSnapshotIsWritten() throws IOException {
         stream.prepare(timer);
-        timer.look();
+        timer.tick();
         assertThat(call.answers)
                 .containsExactly(SnapshotChunk.getDefaultInstance(), SnapshotChunk.getDefaultInstance());
 
@@ -65,10 +65,10 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void whoKnowsNoHeartbeatsGetsTheHeadFirst() throws IOException {
+    void aClientWithoutHeartbeatsGetsTheHeadFirst() throws IOException {
         SnapshotStream plain = newStream(false);
         plain.prepare(timer);
-        timer.look();
+        timer.tick();
         plain.begin(file(10), true);
 
         assertThat(call.answers).hasSize(1);
@@ -76,16 +76,16 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void whoDoesNotReadLosesTheCopy() throws IOException {
+    void aStalledClientLosesTheStream() throws IOException {
         stream.prepare(timer);
         call.room = 1;
         stream.begin(file(10 * CHUNK), true);
-        for (int i = 1; i < SnapshotStream.LOOKS; i++) {
-            timer.look();
+        for (int i = 1; i < SnapshotStream.MAX_SLOW_CHECKS; i++) {
+            timer.tick();
         }
         assertThat(stream.whenClosed()).isNotDone();
 
-        timer.look();
+        timer.tick();
 
         assertThat(stream.whenClosed()).isCompleted();
         assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(call.failure)).code())
@@ -93,17 +93,17 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void whoReadsSlowlyKeepsTheCopy() throws IOException {
+    void aSlowClientKeepsTheStream() throws IOException {
         stream.prepare(timer);
         call.room = 0;
         stream.begin(file(40 * CHUNK), true);
         for (int i = 0; i < 9; i++) {
-            for (int look = 1; look < SnapshotStream.LOOKS; look++) {
-                timer.look();
+            for (int tick = 1; tick < SnapshotStream.MAX_SLOW_CHECKS; tick++) {
+                timer.tick();
             }
-            call.room = (int) (SnapshotStream.LEAST_BYTES / CHUNK);
+            call.room = (int) (SnapshotStream.MIN_PROGRESS_BYTES / CHUNK);
             stream.wake();
-            timer.look();
+            timer.tick();
         }
         assertThat(stream.whenClosed()).isNotDone();
 
@@ -127,7 +127,7 @@ class SnapshotStreamTest {
             return super.schedule(() -> {}, 1, TimeUnit.DAYS);
         }
 
-        void look() {
+        void tick() {
             Objects.requireNonNull(task, "task").run();
         }
     }

@@ -33,11 +33,11 @@ class SnapshotStreamsTest {
     private SnapshotStreams streams;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void prepare() {
-        streams = new SnapshotStreams(replica, new ResponseHeaders(replica), folder, Runnable::run, timer);
+        streams = new SnapshotStreams(replica, new ResponseHeaders(replica), directory, Runnable::run, timer);
         replica.setSnapshots(file -> {
             CompletableFuture<SnapshotFile> written = new CompletableFuture<>();
             copies.add(() -> written.complete(write(file)));
@@ -67,14 +67,14 @@ class SnapshotStreamsTest {
 
     /** Checks that both slots are free and the directory is empty. */
     private void assertNothingStays() {
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
         List<AnswersTaken<SnapshotChunk>> both = List.of(start(), start());
         assertThatThrownBy(this::start).isInstanceOf(StoreException.class).hasMessageContaining("snapshots being sent");
         both.forEach(AnswersTaken<SnapshotChunk>::cancel);
     }
 
     @Test
-    void nothingIsWrittenForWhoGoesWhileAMajorityIsAsked() {
+    void nothingIsWrittenIfTheClientCancelsDuringCatchUp() {
         CompletableFuture<Long> majority = new CompletableFuture<>();
         replica.setNextFresh(majority);
         AnswersTaken<SnapshotChunk> call = start();
@@ -87,7 +87,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void theCopyOfWhoGoesWhileItIsWrittenGoesToo() {
+    void theFileIsDeletedIfTheClientCancelsWhileItIsWritten() {
         AnswersTaken<SnapshotChunk> call = start();
         call.cancel();
 
@@ -98,11 +98,11 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void theCopyOfWhoGoesWhileItIsSentGoesToo() {
+    void theFileIsDeletedIfTheClientCancelsWhileItIsSent() {
         AnswersTaken<SnapshotChunk> call = start();
         call.room = 0;
         copies.get(0).run();
-        assertThat(folder).isNotEmptyDirectory();
+        assertThat(directory).isNotEmptyDirectory();
 
         call.cancel();
 
@@ -128,6 +128,6 @@ class SnapshotStreamsTest {
 
         assertThat(start().failure).isNotNull();
 
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
     }
 }
