@@ -20,7 +20,7 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.tls.HandedCertificates;
+import dev.store.server.core.tls.ProxyCertificates;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class XdsModule implements ServerModule {
     private final XdsClientRegistry registry;
     private final ClientList clients;
     private final LoadReports reports;
-    private volatile @Nullable HandedCertificates certificates;
+    private volatile @Nullable ProxyCertificates certificates;
 
     /**
      * Creates the module.
@@ -66,9 +66,9 @@ public final class XdsModule implements ServerModule {
         HostAddresses addresses = new HostAddresses(names, registry::changed);
         core.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
         pollPermissions(core);
-        HandedCertificates proxyCertificates = HandedCertificates.open(core.settings().tls());
+        ProxyCertificates proxyCertificates = ProxyCertificates.open(core.settings().tls());
         if (proxyCertificates != null) {
-            proxyCertificates.follow(() -> registry.changed(ResourceName.SECRETS));
+            proxyCertificates.onChange(() -> registry.changed(ResourceName.SECRETS));
             certificates = proxyCertificates;
         }
         XdsContext context = new XdsContext(
@@ -105,7 +105,7 @@ public final class XdsModule implements ServerModule {
 
     @Override
     public List<String> problems() {
-        HandedCertificates proxyCertificates = certificates;
+        ProxyCertificates proxyCertificates = certificates;
         List<String> problems = new ArrayList<>(proxyCertificates == null ? List.of() : proxyCertificates.problems());
         problems.addAll(clients.summarizeRejections());
         return problems;
@@ -135,7 +135,7 @@ public final class XdsModule implements ServerModule {
     @Override
     public void close() {
         names.close();
-        HandedCertificates proxyCertificates = certificates;
+        ProxyCertificates proxyCertificates = certificates;
         if (proxyCertificates != null) {
             proxyCertificates.close();
         }

@@ -34,16 +34,16 @@ final class CredentialFile {
         try {
             long size = Files.size(path);
             if (size > MAX_BYTES) {
-                throw unread.wrong("has " + size + " bytes", "at most " + MAX_BYTES);
+                throw unread.invalid("has " + size + " bytes", "at most " + MAX_BYTES);
             }
             return new CredentialFile(setting, path, Files.readAllBytes(path));
         } catch (NoSuchFileException e) {
-            throw unread.wrong(
+            throw unread.invalid(
                     "does not exist",
                     "a PEM file; relative paths are resolved against "
                             + Path.of("").toAbsolutePath());
         } catch (IOException e) {
-            throw unread.wrong("cannot be read: " + FileAccess.readFailure(e), "a file that this process may read");
+            throw unread.invalid("cannot be read: " + FileAccess.readFailure(e), "a file that this process may read");
         }
     }
 
@@ -58,7 +58,7 @@ final class CredentialFile {
 
     /** The certificates of a PEM file, in order. There is at least one. */
     List<X509Certificate> certificates() {
-        return PemFile.parse(bytes, this::wrong).certificates();
+        return PemFile.parse(bytes, this::invalid).certificates();
     }
 
     /**
@@ -67,11 +67,11 @@ final class CredentialFile {
      * @param source names the certificate in error messages
      */
     PrivateKey key(X509Certificate certificate, String source) {
-        return PemFile.parse(bytes, this::wrong).key(certificate, source);
+        return PemFile.parse(bytes, this::invalid).key(certificate, source);
     }
 
     /** Creates an exception that describes a problem with this file. */
-    TlsException wrong(String problem, String expected) {
+    TlsException invalid(String problem, String expected) {
         return new TlsException(setting + ": " + path + ": " + problem + " (expected: " + expected + ")");
     }
 

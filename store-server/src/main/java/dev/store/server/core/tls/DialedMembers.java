@@ -17,7 +17,7 @@ final class DialedMembers {
     private final Set<List<X509Certificate>> chains = new LinkedHashSet<>();
     private final List<Runnable> redials = new CopyOnWriteArrayList<>();
 
-    synchronized void answered(List<X509Certificate> chain) {
+    synchronized void add(List<X509Certificate> chain) {
         chains.add(chain);
         if (chains.size() > MAX_KEPT) {
             chains.remove(chains.iterator().next());
@@ -29,7 +29,7 @@ final class DialedMembers {
     }
 
     /** Reconnects if any recorded certificate is no longer trusted. */
-    void check(Credentials now) {
+    void check(TlsCredentials now) {
         boolean gone;
         synchronized (this) {
             gone = chains.removeIf(chain -> !now.trustsMember(chain));

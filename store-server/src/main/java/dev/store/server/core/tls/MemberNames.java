@@ -34,7 +34,7 @@ final class MemberNames {
     }
 
     /** Whether a certificate has the DNS name of any member. */
-    boolean fit(X509Certificate certificate) {
+    boolean matches(X509Certificate certificate) {
         return in(certificate).stream().anyMatch(name -> any.matcher(name).matches());
     }
 

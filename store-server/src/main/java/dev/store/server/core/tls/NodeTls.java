@@ -54,7 +54,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
      */
     private static final int SESSION_SECONDS = 1;
 
-    private static final int LOOK_SECONDS = 2;
+    private static final int POLL_SECONDS = 2;
 
     /** Set on connections whose client certificate authenticates the caller. */
     private static final AttributeKey<NodeTls> SERVED_BY = AttributeKey.valueOf("store-tls");
@@ -67,19 +67,19 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
     private final DialedMembers dialed = new DialedMembers();
     private final TlsConnections connections;
-    private final CurrentTrust members;
-    private final Expiry expiry;
+    private final ReloadingTrustManager members;
+    private final CertificateExpiry expiry;
     private final ThreadPoolExecutor handshakes;
-    private final ScheduledExecutorService looking;
-    private final CurrentTrust everybody;
+    private final ScheduledExecutorService poller;
+    private final ReloadingTrustManager clientTrust;
 
-    private volatile Credentials credentials;
+    private volatile TlsCredentials credentials;
     private volatile Contexts contexts;
     private final AtomicLong generation = new AtomicLong();
     // Guarded by this.
     private CredentialFiles files;
     private @Nullable String problem;
-    private volatile @Nullable String lasting;
+    private volatile @Nullable String persistentProblem;
 
     /** Recreated on each reload, so that no session is resumed whose certificate may have been revoked since. */
     private record Contexts(SslContext grpc, SslContext http, SslContext dialing) {}
@@ -91,12 +91,12 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         this.settings = settings;
         this.ownName = names.of(node);
         this.clock = clock;
-        this.expiry = new Expiry(clock, LOG::warn);
+        this.expiry = new CertificateExpiry(clock, LOG::warn);
         this.files = CredentialFiles.read(settings, providerAuthorities);
-        this.credentials = Credentials.of(files, ownName, clock.instant());
+        this.credentials = TlsCredentials.of(files, ownName, clock.instant());
         take(credentials);
-        this.members = new CurrentTrust(this::credentials, names, dialed);
-        this.everybody = new CurrentTrust(this::credentials, null, dialed);
+        this.members = new ReloadingTrustManager(this::credentials, names, dialed);
+        this.clientTrust = new ReloadingTrustManager(this::credentials, null, dialed);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.handshakes = new ThreadPoolExecutor(
                 threads,
@@ -108,8 +108,8 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         handshakes.allowCoreThreadTimeOut(true);
         this.contexts = contexts();
         // A dedicated thread, because the files may be on a network file system that hangs.
-        this.looking = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
-        var unused = looking.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+        this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
+        var unused = poller.scheduleWithFixedDelay(this::poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
     private Contexts contexts() {
@@ -121,8 +121,8 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                     // Members connect to this port too, so it asks for a certificate whatever the setting for clients
                     // is. ALPN prefers HTTP/1.1, because gRPC clients offer only HTTP/2: a client that offers both is
                     // not a gRPC client, and gRPC would reject its requests.
-                    common(SslContextBuilder.forServer(key).clientAuth(auth), everybody, HTTP_1_1, HTTP_2),
-                    common(SslContextBuilder.forServer(key).clientAuth(overHttp), everybody, HTTP_2, HTTP_1_1),
+                    common(SslContextBuilder.forServer(key).clientAuth(auth), clientTrust, HTTP_1_1, HTTP_2),
+                    common(SslContextBuilder.forServer(key).clientAuth(overHttp), clientTrust, HTTP_2, HTTP_1_1),
                     common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2));
         } catch (SSLException e) {
             throw new IllegalStateException("this JDK does not support TLS", e);
@@ -150,7 +150,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 : new NodeTls(settings, node, providerAuthorities, Clock.systemUTC());
     }
 
-    private static SslContext common(SslContextBuilder builder, CurrentTrust trust, String... protocols)
+    private static SslContext common(SslContextBuilder builder, ReloadingTrustManager trust, String... protocols)
             throws SSLException {
         return builder.trustManager(trust)
                 .sslProvider(SslProvider.JDK)
@@ -172,13 +172,13 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         if (settings.clientCertificates() != ClientCertificates.NONE) {
             connection.attr(SERVED_BY).set(this);
         }
-        connection.pipeline().addFirst(new PlainOrTls(contexts.grpc, this, handshakes));
+        connection.pipeline().addFirst(new TlsDetector(contexts.grpc, this, handshakes));
     }
 
     /** Like {@link #serveGrpc}, for a connection of the HTTP port. */
     public void serveHttp(Channel connection) {
         connection.attr(SERVED_BY).set(this);
-        connection.pipeline().addFirst(new PlainOrTls(contexts.http, this, handshakes));
+        connection.pipeline().addFirst(new TlsDetector(contexts.http, this, handshakes));
     }
 
     /** The TLS context for connecting to other members; null if those connections use plain text. */
@@ -208,7 +208,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     private boolean isMember(List<X509Certificate> chain) {
-        return !chain.isEmpty() && names.fit(chain.get(0)) && credentials.trustsMember(chain);
+        return !chain.isEmpty() && names.matches(chain.get(0)) && credentials.trustsMember(chain);
     }
 
     /** The configured {@code tls.mode}. */
@@ -218,7 +218,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
 
     /** The earliest expiry of the certificates that this node needs. */
     public Instant expiresAt() {
-        return Expiry.earliest(credentials, clock.instant());
+        return CertificateExpiry.earliest(credentials, clock.instant());
     }
 
     /** The expiry of each certificate that this node uses, by subject. */
@@ -226,21 +226,21 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         return credentials
                 .all()
                 .collect(Collectors.toMap(
-                        Credentials::subject,
+                        TlsCredentials::subject,
                         certificate -> certificate.getNotAfter().toInstant(),
                         (one, other) -> one.isBefore(other) ? one : other));
     }
 
     /** Warnings for operators: files that cannot be reloaded, and certificates that expire soon. */
     public List<String> problems() {
-        String unusable = lasting;
+        String unusable = persistentProblem;
         List<String> soon = expiry.soon(credentials);
         return unusable == null
                 ? soon
                 : Stream.concat(Stream.of(unusable), soon.stream()).toList();
     }
 
-    private void look() {
+    private void poll() {
         try {
             reload();
         } catch (RuntimeException e) {
@@ -253,7 +253,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         try {
             CredentialFiles now = CredentialFiles.read(settings, providerAuthorities);
             if (!now.sameAs(files)) {
-                Credentials next = Credentials.of(now, ownName, clock.instant());
+                TlsCredentials next = TlsCredentials.of(now, ownName, clock.instant());
                 files = now;
                 credentials = next;
                 take(next);
@@ -263,27 +263,27 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 LOG.info("certificates reloaded: expires={}", expiresAt());
             }
             problem = null;
-            lasting = null;
+            persistentProblem = null;
         } catch (TlsException e) {
             String found = String.valueOf(e.getMessage());
             // Warn only when the problem persists, because files are inconsistent for a moment while they are replaced
             // one by one.
-            if (found.equals(problem) && !found.equals(lasting)) {
+            if (found.equals(problem) && !found.equals(persistentProblem)) {
                 LOG.warn("keeping the current certificates, because the files cannot be used: {}", found);
-                lasting = found;
+                persistentProblem = found;
             }
             problem = found;
         }
         dialed.check(credentials);
         connections.closeExpired();
-        expiry.look(credentials);
+        expiry.check(credentials);
     }
 
-    private void take(Credentials next) {
+    private void take(TlsCredentials next) {
         key.updateIdentityCredentials(next.chain().toArray(new X509Certificate[0]), next.key());
     }
 
-    private Credentials credentials() {
+    private TlsCredentials credentials() {
         return credentials;
     }
 
@@ -324,7 +324,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
 
     @Override
     public void close() {
-        looking.shutdownNow();
+        poller.shutdownNow();
         handshakes.shutdown();
     }
 }

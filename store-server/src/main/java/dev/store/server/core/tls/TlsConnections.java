@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
  */
 final class TlsConnections {
     static final int MAX_HANDSHAKES = 500;
-    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(TlsConnections.class);
 
-    private final Supplier<Credentials> credentials;
+    private final Supplier<TlsCredentials> credentials;
     private final Predicate<List<X509Certificate>> isMember;
     private final LongSupplier nanoTime;
     private final Clock clock;
@@ -42,10 +42,10 @@ final class TlsConnections {
     // Guarded by this.
     private final Set<Open> handshakes = new LinkedHashSet<>();
     private long loggedAt;
-    private int unsaid;
+    private int suppressed;
 
     TlsConnections(
-            Supplier<Credentials> credentials,
+            Supplier<TlsCredentials> credentials,
             Predicate<List<X509Certificate>> isMember,
             LongSupplier nanoTime,
             Clock clock) {
@@ -116,7 +116,7 @@ final class TlsConnections {
         if (handshakes.size() >= MAX_HANDSHAKES) {
             Iterator<Open> oldest = handshakes.iterator();
             gone = oldest.next();
-            if (next.begunAt - gone.begunAt < PATIENCE_NANOS) {
+            if (next.begunAt - gone.begunAt < TIMEOUT_NANOS) {
                 return next;
             }
             oldest.remove();
@@ -148,7 +148,7 @@ final class TlsConnections {
     }
 
     private void check(Open connection) {
-        String reason = credentials.get().disbelief(connection.chain);
+        String reason = credentials.get().distrustReason(connection.chain);
         if (reason != null) {
             close(connection, reason);
         } else if (connection.member && !isMember.test(connection.chain)) {
@@ -162,7 +162,7 @@ final class TlsConnections {
                     "closed a connection because its certificate {}: from={} certificate={}",
                     reason,
                     connection.from,
-                    Credentials.subject(connection.chain.get(0)));
+                    TlsCredentials.subject(connection.chain.get(0)));
             connection.end.run();
         }
     }
@@ -184,12 +184,12 @@ final class TlsConnections {
         synchronized (this) {
             long now = nanoTime.getAsLong();
             if (now - loggedAt < QUIET_NANOS) {
-                unsaid++;
+                suppressed++;
                 return;
             }
             loggedAt = now;
-            more = unsaid;
-            unsaid = 0;
+            more = suppressed;
+            suppressed = 0;
         }
         LOG.warn(
                 "TLS handshake failed: from={} cause={}{}",

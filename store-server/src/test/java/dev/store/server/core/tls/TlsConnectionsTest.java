@@ -51,42 +51,42 @@ class TlsConnectionsTest {
     }
 
     @Test
-    void whoIsSlowGivesWayOnceThereAreTooManyHandshakes() {
+    void aSlowHandshakeIsClosedAtTheLimit() {
         fill();
-        nanos.addAndGet(TlsConnections.PATIENCE_NANOS);
+        nanos.addAndGet(TlsConnections.TIMEOUT_NANOS);
         begin("next");
         assertThat(ended).containsExactly("first");
     }
 
     @Test
-    void whileAllAreQuickTheNextOneIsRefused() {
+    void aNewHandshakeIsRejectedAtTheLimitIfNoneIsSlow() {
         fill();
         begin("next");
         assertThat(ended).containsExactly("next");
     }
 
     @Test
-    void oneThatHasEndedMakesRoom() {
+    void aFinishedHandshakeFreesItsSlot() {
         fill().closed();
         begin("next");
         assertThat(ended).isEmpty();
     }
 
     @Test
-    void whoseAuthorityIsTakenAwayLosesItsConnection(@TempDir Path folder) throws IOException {
-        TestAuthority partner = new TestAuthority(folder, "partner");
-        TestAuthority own = new TestAuthority(folder, "ca");
+    void removingACaClosesItsConnections(@TempDir Path directory) throws IOException {
+        TestAuthority partner = new TestAuthority(directory, "partner");
+        TestAuthority own = new TestAuthority(directory, "ca");
         own.write("node", "CN=node", List.of("n1.member.store"));
-        Credentials alone = CredentialsTest.read(own.settings("node", "require"));
+        TlsCredentials alone = TlsCredentialsTest.read(own.settings("node", "require"));
         Files.writeString(
-                folder.resolve("ca.crt"),
+                directory.resolve("ca.crt"),
                 own.ca().getCertificatePEM() + partner.ca().getCertificatePEM());
-        AtomicReference<Credentials> now = new AtomicReference<>(CredentialsTest.read(own.settings("node", "require")));
+        AtomicReference<TlsCredentials> now = new AtomicReference<>(TlsCredentialsTest.read(own.settings("node", "require")));
         TlsConnections open = new TlsConnections(now::get, chain -> false, nanos::get, Clock.systemUTC());
-        X509Certificate guest = partner.issue("CN=guest", builder -> builder).getCertificate();
+        X509Certificate adapter = partner.issue("CN=guest", builder -> builder).getCertificate();
         SSLSession session = (SSLSession) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {SSLSession.class}, (proxy, method, arguments) ->
-                        new Certificate[] {guest});
+                        new Certificate[] {adapter});
         open.begins("guest", () -> ended.add("guest")).established(session);
 
         open.check();
@@ -97,12 +97,12 @@ class TlsConnectionsTest {
     }
 
     @Test
-    void anExpiredCertificateClosesTheConnectionOfAClientButNotThatOfAMember(@TempDir Path folder) {
-        TestAuthority own = new TestAuthority(folder, "ca");
+    void anExpiredCertificateClosesTheConnectionOfAClientButNotThatOfAMember(@TempDir Path directory) {
+        TestAuthority own = new TestAuthority(directory, "ca");
         X509Certificate member =
                 own.write("node", "CN=node", List.of("n1.member.store")).getCertificate();
         X509Certificate client = own.issue("CN=alice", builder -> builder).getCertificate();
-        Credentials credentials = CredentialsTest.read(own.settings("node", "require"));
+        TlsCredentials credentials = TlsCredentialsTest.read(own.settings("node", "require"));
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
         InstantSource time = now::get;
         TlsConnections open = new TlsConnections(

@@ -8,7 +8,7 @@ import dev.store.server.compat.xds.v3.DataSource;
 import dev.store.server.compat.xds.v3.Secret;
 import dev.store.server.compat.xds.v3.TlsCertificate;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.tls.HandedCertificates;
+import dev.store.server.core.tls.ProxyCertificates;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public final class ProxySecrets {
     /** The secret name of the CA bundle. */
     static final String CA_BUNDLE = "authorities";
 
-    private final @Nullable HandedCertificates files;
+    private final @Nullable ProxyCertificates files;
     private final Authorizer authorizer;
 
     /**
@@ -33,7 +33,7 @@ public final class ProxySecrets {
      *
      * @param files null if no proxy certificates are configured
      */
-    public ProxySecrets(@Nullable HandedCertificates files, Authorizer authorizer) {
+    public ProxySecrets(@Nullable ProxyCertificates files, Authorizer authorizer) {
         this.files = files;
         this.authorizer = authorizer;
     }
@@ -43,7 +43,7 @@ public final class ProxySecrets {
         return pair(caller) != null;
     }
 
-    private HandedCertificates.@Nullable Pair pair(Caller caller) {
+    private ProxyCertificates.@Nullable Pair pair(Caller caller) {
         return files == null || caller.principal().isEmpty() || authorizer.table().mode() != AccessMode.ACCESS_MODE_ENFORCE
                 ? null
                 : files.of(caller.principal());
@@ -52,7 +52,7 @@ public final class ProxySecrets {
     /** The named secret for the caller; null if there is none. */
     public @Nullable
     VersionedResource get(String name, Caller caller) {
-        HandedCertificates.Pair pair = pair(caller);
+        ProxyCertificates.Pair pair = pair(caller);
         if (files == null || pair == null) {
             return null;
         }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * A trust manager that always uses the node's current CAs and revocation lists. It does not verify host names: a
  * member's address may change, and its certificate identifies it by name.
  */
-final class CurrentTrust extends X509ExtendedTrustManager {
-    private final Supplier<Credentials> credentials;
+final class ReloadingTrustManager extends X509ExtendedTrustManager {
+    private final Supplier<TlsCredentials> credentials;
     private final @Nullable MemberNames members;
     private final DialedMembers dialed;
 
@@ -25,18 +25,18 @@ final class CurrentTrust extends X509ExtendedTrustManager {
      * @param members accept only member certificates with these names; null to accept any trusted certificate
      * @param dialed records the certificates of the members that this node connects to
      */
-    CurrentTrust(Supplier<Credentials> credentials, @Nullable MemberNames members, DialedMembers dialed) {
+    ReloadingTrustManager(Supplier<TlsCredentials> credentials, @Nullable MemberNames members, DialedMembers dialed) {
         this.credentials = credentials;
         this.members = members;
         this.dialed = dialed;
     }
 
-    private void checkMore(Credentials now, X509Certificate[] chain) throws CertificateException {
+    private void checkMore(TlsCredentials now, X509Certificate[] chain) throws CertificateException {
         if (now.isRevoked(List.of(chain))) {
-            throw new CertificateException("the certificate of " + Credentials.subject(chain[0]) + " is revoked");
+            throw new CertificateException("the certificate of " + TlsCredentials.subject(chain[0]) + " is revoked");
         }
-        if (members != null && !members.fit(chain[0])) {
-            throw new CertificateException("the certificate of " + Credentials.subject(chain[0])
+        if (members != null && !members.matches(chain[0])) {
+            throw new CertificateException("the certificate of " + TlsCredentials.subject(chain[0])
                     + " is not a member certificate: it has the DNS names " + MemberNames.in(chain[0])
                     + " (expected: " + members + ", as set by tls.member-name)");
         }
@@ -44,17 +44,17 @@ final class CurrentTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        Credentials now = credentials.get();
+        TlsCredentials now = credentials.get();
         trustedFor(now, chain).trust().checkClientTrusted(chain, authType);
         checkMore(now, chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        Credentials now = credentials.get();
+        TlsCredentials now = credentials.get();
         now.authorities().trust().checkServerTrusted(chain, authType);
         checkMore(now, chain);
-        dialed.answered(List.of(chain));
+        dialed.add(List.of(chain));
     }
 
     @Override
@@ -89,12 +89,12 @@ final class CurrentTrust extends X509ExtendedTrustManager {
     }
 
     /** The CAs of identity providers count only where clients connect. */
-    private Stream<Authorities> trusted(Credentials now) {
-        return members == null ? now.everyAuthority() : Stream.of(now.authorities());
+    private Stream<TrustedCas> trusted(TlsCredentials now) {
+        return members == null ? now.allCas() : Stream.of(now.authorities());
     }
 
     /** The CAs that signed a chain; otherwise those of the cluster, whose check then explains the failure. */
-    private Authorities trustedFor(Credentials now, X509Certificate[] chain) {
+    private TrustedCas trustedFor(TlsCredentials now, X509Certificate[] chain) {
         return now.providers().isEmpty()
                 ? now.authorities()
                 : trusted(now)

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param providers the CAs of identity providers, by provider name; trusted only for that provider's clients
  * @param revocations the certificate revocation lists (CRLs)
  */
-record Credentials(
+record TlsCredentials(
         List<X509Certificate> chain,
         PrivateKey key,
-        Authorities authorities,
-        Map<String, Authorities> providers,
+        TrustedCas authorities,
+        Map<String, TrustedCas> providers,
         List<X509CRL> revocations) {
 
     private static final String ANY_USE = "2.5.29.37.0";
@@ -43,18 +43,18 @@ record Credentials(
      * @param name the DNS name that the certificate must have
      * @throws TlsException if a file cannot be used, or does not match the others
      */
-    static Credentials of(CredentialFiles files, String name, Instant now) {
+    static TlsCredentials of(CredentialFiles files, String name, Instant now) {
         List<X509Certificate> chain = files.certificate().certificates();
         X509Certificate own = chain.get(0);
         checkUse(files.certificate(), own, name, now);
         PrivateKey key = files.key().key(own, "tls.certificate");
-        Authorities authorities = Authorities.read(files.authorities());
-        Map<String, Authorities> providers = new TreeMap<>();
-        files.providers().forEach((provider, file) -> providers.put(provider, Authorities.read(file)));
+        TrustedCas authorities = TrustedCas.read(files.authorities());
+        Map<String, TrustedCas> providers = new TreeMap<>();
+        files.providers().forEach((provider, file) -> providers.put(provider, TrustedCas.read(file)));
         List<X509Certificate> issuers = new ArrayList<>(authorities.certificates());
         providers.values().forEach(each -> issuers.addAll(each.certificates()));
-        Credentials credentials =
-                new Credentials(chain, key, authorities, providers, revocations(files.revocations(), issuers));
+        TlsCredentials credentials =
+                new TlsCredentials(chain, key, authorities, providers, revocations(files.revocations(), issuers));
         credentials.checkOwn(files);
         return credentials;
     }
@@ -65,25 +65,25 @@ record Credentials(
         // These messages must not contain the current time: a problem is reported once two reloads in a row produce the
         // same message.
         if (now.isAfter(until)) {
-            throw file.wrong("expired at " + until, "a renewed certificate");
+            throw file.invalid("expired at " + until, "a renewed certificate");
         }
         if (now.isBefore(from)) {
-            throw file.wrong("is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
+            throw file.invalid("is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
         }
         List<String> uses;
         try {
             uses = own.getExtendedKeyUsage();
         } catch (CertificateException e) {
-            throw file.wrong("is damaged: " + e.getMessage(), "a certificate");
+            throw file.invalid("is damaged: " + e.getMessage(), "a certificate");
         }
         if (uses != null && !uses.contains(ANY_USE) && !(uses.contains(SERVER_USE) && uses.contains(CLIENT_USE))) {
-            throw file.wrong(
+            throw file.invalid(
                     "is not valid for both servers and clients",
                     "the extended key usages serverAuth and clientAuth, because members call each other");
         }
         List<String> names = MemberNames.in(own);
         if (!names.contains(name)) {
-            throw file.wrong(
+            throw file.invalid(
                     "has the DNS names " + names,
                     name + " among them, or a tls.member-name that matches this cluster's certificates");
         }
@@ -92,20 +92,20 @@ record Credentials(
     /** Checks this node's certificate as its peers will. */
     private void checkOwn(CredentialFiles files) {
         if (isRevoked(chain)) {
-            throw files.certificate().wrong("is revoked by tls.revocations", "a certificate that is not revoked");
+            throw files.certificate().invalid("is revoked by tls.revocations", "a certificate that is not revoked");
         }
         try {
             authorities.trust().checkServerTrusted(chain.toArray(new X509Certificate[0]), "UNKNOWN");
         } catch (CertificateException e) {
             throw files.certificate()
-                    .wrong(
+                    .invalid(
                             "was issued by "
                                     + escaped(chain.get(chain.size() - 1)
                                             .getIssuerX500Principal()
                                             .getName()) + ", which is not in tls.authorities",
                             "a certificate signed by one of "
                                     + authorities.certificates().stream()
-                                            .map(Credentials::subject)
+                                            .map(TlsCredentials::subject)
                                             .toList() + ", followed by any intermediate certificates");
         }
     }
@@ -120,11 +120,11 @@ record Credentials(
      * clock must not close the connections of a working cluster.
      */
     @Nullable
-    String disbelief(List<X509Certificate> chain) {
+    String distrustReason(List<X509Certificate> chain) {
         if (isRevoked(chain)) {
             return "is revoked";
         }
-        return everyAuthority().anyMatch(each -> each.signed(chain))
+        return allCas().anyMatch(each -> each.signed(chain))
                 ? null
                 : "was not issued by a CA in tls.authorities";
     }
@@ -135,7 +135,7 @@ record Credentials(
     }
 
     /** The CAs of the cluster, then those of each identity provider. */
-    Stream<Authorities> everyAuthority() {
+    Stream<TrustedCas> allCas() {
         return Stream.concat(Stream.of(authorities), providers.values().stream());
     }
 
@@ -174,14 +174,14 @@ record Credentials(
                     .map(X509CRL.class::cast)
                     .toList();
             if (lists.isEmpty()) {
-                throw file.wrong("contains no revocation list", "a CRL, as PEM or DER");
+                throw file.invalid("contains no revocation list", "a CRL, as PEM or DER");
             }
             for (X509CRL list : lists) {
                 checkIssuer(file, list, authorities);
             }
             return List.copyOf(lists);
         } catch (CertificateException | CRLException e) {
-            throw file.wrong("is damaged: " + e.getMessage(), "a CRL, as PEM or DER");
+            throw file.invalid("is damaged: " + e.getMessage(), "a CRL, as PEM or DER");
         }
     }
 
@@ -203,7 +203,7 @@ record Credentials(
                     }
                 });
         if (!signed) {
-            throw file.wrong("was not signed by " + subject(issuers.get(0)), "a CRL that this CA has signed");
+            throw file.invalid("was not signed by " + subject(issuers.get(0)), "a CRL that this CA has signed");
         }
     }
 

@@ -26,21 +26,21 @@ import org.slf4j.LoggerFactory;
  * writes them: {@code NAME.pem} with {@code NAME-key.pem}, and {@code ca.pem} with the CAs. The directory is polled
  * while the node runs. If a file is unusable, its previous version stays in use.
  */
-public final class HandedCertificates implements AutoCloseable {
+public final class ProxyCertificates implements AutoCloseable {
     /** The maximum number of certificates. More would take too much memory, and too long to read. */
-    static final int MOST = 1_000;
+    static final int MAX_CERTIFICATES = 1_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(HandedCertificates.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyCertificates.class);
     private static final String SETTING = "tls.proxy-certificates";
     private static final String CA = "ca";
     private static final String CERTIFICATE = ".pem";
     private static final String KEY = "-key.pem";
-    private static final int LOOK_SECONDS = 2;
+    private static final int POLL_SECONDS = 2;
 
-    private final Path folder;
+    private final Path directory;
     private final MemberNames members;
     private final Clock clock;
-    private final ScheduledExecutorService looking;
+    private final ScheduledExecutorService poller;
     private volatile State state = new State(Map.of(), null, List.of());
 
     /** A certificate and its matching key. Its string form reveals neither. */
@@ -70,12 +70,12 @@ public final class HandedCertificates implements AutoCloseable {
 
     private record State(Map<String, Pair> pairs, @Nullable CredentialFile authorities, List<String> problems) {}
 
-    private HandedCertificates(Path folder, String memberName, Clock clock) {
-        this.folder = folder;
+    private ProxyCertificates(Path directory, String memberName, Clock clock) {
+        this.directory = directory;
         this.members = new MemberNames(memberName);
         this.clock = clock;
         // A dedicated thread, because the directory may be on a network file system that hangs.
-        this.looking = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-handed", true));
+        this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-handed", true));
     }
 
     /**
@@ -84,31 +84,31 @@ public final class HandedCertificates implements AutoCloseable {
      * @return null if they name none
      * @throws TlsException if it cannot be read
      */
-    public static @Nullable HandedCertificates open(TlsSettings settings) {
+    public static @Nullable ProxyCertificates open(TlsSettings settings) {
         if (settings.proxyCertificates().isEmpty()) {
             return null;
         }
-        HandedCertificates handed =
-                new HandedCertificates(settings.proxyCertificates().get(), settings.memberName(), Clock.systemUTC());
+        ProxyCertificates handed =
+                new ProxyCertificates(settings.proxyCertificates().get(), settings.memberName(), Clock.systemUTC());
         handed.state = handed.read();
         handed.state.problems.forEach(LOG::warn);
         return handed;
     }
 
     /** Starts polling. The listener runs on the polling thread after each reload. */
-    public void follow(Runnable changed) {
-        var unused = looking.scheduleWithFixedDelay(
+    public void onChange(Runnable changed) {
+        var unused = poller.scheduleWithFixedDelay(
                 () -> {
                     try {
-                        if (look()) {
+                        if (reload()) {
                             changed.run();
                         }
                     } catch (RuntimeException e) {
                         LOG.error("cannot reload the proxy certificates", e);
                     }
                 },
-                LOOK_SECONDS,
-                LOOK_SECONDS,
+                POLL_SECONDS,
+                POLL_SECONDS,
                 TimeUnit.SECONDS);
     }
 
@@ -129,7 +129,7 @@ public final class HandedCertificates implements AutoCloseable {
     }
 
     /** Reloads the files, and returns whether any has changed. */
-    boolean look() {
+    boolean reload() {
         State before = state;
         State now;
         try {
@@ -156,7 +156,7 @@ public final class HandedCertificates implements AutoCloseable {
         CredentialFile authorities = state.authorities;
         for (String name : names()) {
             try {
-                CredentialFile certificate = CredentialFile.read(SETTING, folder.resolve(name + CERTIFICATE));
+                CredentialFile certificate = CredentialFile.read(SETTING, directory.resolve(name + CERTIFICATE));
                 if (name.equals(CA)) {
                     var unused = certificate.certificates();
                     authorities = certificate;
@@ -173,22 +173,22 @@ public final class HandedCertificates implements AutoCloseable {
         }
         if (authorities == null) {
             problems.add(
-                    SETTING + ": " + folder + ": has no ca.pem (expected: the CA certificates that proxies trust)");
+                    SETTING + ": " + directory + ": has no ca.pem (expected: the CA certificates that proxies trust)");
         }
         return new State(pairs, authorities, List.copyOf(problems));
     }
 
     private Pair pair(String name, CredentialFile certificate) {
-        Pair read = new Pair(certificate, CredentialFile.read(SETTING, folder.resolve(name + KEY)));
+        Pair read = new Pair(certificate, CredentialFile.read(SETTING, directory.resolve(name + KEY)));
         if (read.sameAs(state.pairs.get(name))) {
             return read;
         }
         X509Certificate own = certificate.certificates().get(0);
-        if (members.fit(own)) {
-            throw certificate.wrong("is a member certificate", "a certificate that cannot be used to join the cluster");
+        if (members.matches(own)) {
+            throw certificate.invalid("is a member certificate", "a certificate that cannot be used to join the cluster");
         }
         if (clock.instant().isAfter(own.getNotAfter().toInstant())) {
-            throw certificate.wrong("expired at " + own.getNotAfter().toInstant(), "a renewed certificate");
+            throw certificate.invalid("expired at " + own.getNotAfter().toInstant(), "a renewed certificate");
         }
         var unused = read.key.key(own, certificate.toString());
         return read;
@@ -199,7 +199,7 @@ public final class HandedCertificates implements AutoCloseable {
      */
     private List<String> names() {
         List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + CERTIFICATE)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + CERTIFICATE)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 if (!name.endsWith(KEY)) {
@@ -207,18 +207,18 @@ public final class HandedCertificates implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw new TlsException(SETTING + ": " + folder + ": cannot be read: " + FileAccess.readFailure(e)
+            throw new TlsException(SETTING + ": " + directory + ": cannot be read: " + FileAccess.readFailure(e)
                     + " (expected: a directory with certificates)");
         }
-        if (names.size() > MOST) {
-            throw new TlsException(SETTING + ": " + folder + ": contains " + names.size()
-                    + " certificates (expected: at most " + MOST + ")");
+        if (names.size() > MAX_CERTIFICATES) {
+            throw new TlsException(SETTING + ": " + directory + ": contains " + names.size()
+                    + " certificates (expected: at most " + MAX_CERTIFICATES + ")");
         }
         return names;
     }
 
     @Override
     public void close() {
-        looking.shutdownNow();
+        poller.shutdownNow();
     }
 }

@@ -18,18 +18,18 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The trusted CA certificates of one file. */
-record Authorities(List<X509Certificate> certificates, X509ExtendedTrustManager trust) {
+record TrustedCas(List<X509Certificate> certificates, X509ExtendedTrustManager trust) {
     /** @throws TlsException unless the file contains CA certificates and no others */
-    static Authorities read(CredentialFile file) {
+    static TrustedCas read(CredentialFile file) {
         List<X509Certificate> certificates = file.certificates();
         for (X509Certificate authority : certificates) {
             if (authority.getBasicConstraints() < 0) {
-                throw file.wrong(
-                        "contains the certificate of " + Credentials.subject(authority) + ", which is not a CA",
+                throw file.invalid(
+                        "contains the certificate of " + TlsCredentials.subject(authority) + ", which is not a CA",
                         "only CA certificates");
             }
         }
-        return new Authorities(certificates, trust(certificates));
+        return new TrustedCas(certificates, trust(certificates));
     }
 
     /** Whether one of these CAs signed a chain. Expiry is not checked. */

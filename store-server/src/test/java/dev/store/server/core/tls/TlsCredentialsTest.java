@@ -29,26 +29,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests common mistakes with TLS files. Each must be reported in one line that names the file and the remedy. */
-class CredentialsTest {
+class TlsCredentialsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestAuthority authority;
     private Map<String, String> settings;
 
     @BeforeEach
     void issue() {
-        authority = new TestAuthority(folder, "ca");
+        authority = new TestAuthority(directory, "ca");
         authority.write("n1", "CN=n1", List.of("n1.member.store"));
         settings = authority.settings("n1", "require");
     }
 
-    private Credentials read() {
+    private TlsCredentials read() {
         return read(settings);
     }
 
-    static Credentials read(Map<String, String> settings) {
-        return Credentials.of(
+    static TlsCredentials read(Map<String, String> settings) {
+        return TlsCredentials.of(
                 CredentialFiles.read(
                         SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                                 .settings()
@@ -86,7 +86,7 @@ class CredentialsTest {
                 writer.writeObject(certificate.getKeyPair().getPrivate());
             }
             assertThat(old.toString()).contains(rsa ? "BEGIN RSA PRIVATE KEY" : "BEGIN EC PRIVATE KEY");
-            Files.writeString(folder.resolve("n1.key"), "text before\n" + old);
+            Files.writeString(directory.resolve("n1.key"), "text before\n" + old);
 
             assertThat(read().key()).isEqualTo(certificate.getKeyPair().getPrivate());
         }
@@ -94,31 +94,31 @@ class CredentialsTest {
 
     @Test
     void missingAndEmptyFilesAreNamed() throws IOException {
-        Files.delete(folder.resolve("n1.crt"));
-        refusal().hasMessageStartingWith("tls.certificate: " + folder.resolve("n1.crt") + ": does not exist");
-        Files.writeString(folder.resolve("n1.crt"), "");
+        Files.delete(directory.resolve("n1.crt"));
+        refusal().hasMessageStartingWith("tls.certificate: " + directory.resolve("n1.crt") + ": does not exist");
+        Files.writeString(directory.resolve("n1.crt"), "");
         refusal().hasMessageContaining("holds no certificate");
     }
 
     @Test
     void swappedFilesAreNoticed() {
-        settings.put("tls.certificate", folder.resolve("n1.key").toString());
+        settings.put("tls.certificate", directory.resolve("n1.key").toString());
         refusal().hasMessageContaining("n1.key: holds no certificate");
-        settings.put("tls.certificate", folder.resolve("n1.crt").toString());
-        settings.put("tls.key", folder.resolve("n1.crt").toString());
+        settings.put("tls.certificate", directory.resolve("n1.crt").toString());
+        settings.put("tls.key", directory.resolve("n1.crt").toString());
         refusal().hasMessageContaining("n1.crt: holds no private key");
     }
 
     @Test
     void aKeyOfAnotherCertificateIsRefused() {
         authority.write("n2", "CN=n2", List.of("n2.member.store"));
-        settings.put("tls.key", folder.resolve("n2.key").toString());
+        settings.put("tls.key", directory.resolve("n2.key").toString());
         refusal().hasMessageContaining("n2.key: is not the key of tls.certificate");
     }
 
     @Test
     void aKeyWithAPasswordIsRefusedWithTheCommandThatTakesItAway() throws IOException {
-        Files.writeString(folder.resolve("n1.key"), """
+        Files.writeString(directory.resolve("n1.key"), """
                 -----BEGIN RSA PRIVATE KEY-----
                 Proc-Type: 4,ENCRYPTED
                 DEK-Info: X
@@ -144,7 +144,7 @@ class CredentialsTest {
         refusal().hasMessageContaining("has the DNS names [host.example] (expected: n1.member.store among them");
         write("n1", n1().addExtendedKeyUsageServerAuth());
         refusal().hasMessageContaining("is not valid for both servers and clients");
-        new TestAuthority(folder, "other").write("n1", "CN=n1", List.of("n1.member.store"));
+        new TestAuthority(directory, "other").write("n1", "CN=n1", List.of("n1.member.store"));
         refusal()
                 .hasMessageContaining("was issued by CN=other, which is not in tls.authorities")
                 .hasMessageContaining("CN=ca");
@@ -177,7 +177,7 @@ class CredentialsTest {
                 n1().ecp256().notAfter(Instant.now().plus(Duration.ofDays(80))).buildIssuedBy(intermediate);
         authority.write("n1", own);
 
-        assertThat(new Expiry(Clock.systemUTC(), warning -> {}).soon(read()))
+        assertThat(new CertificateExpiry(Clock.systemUTC(), warning -> {}).soon(read()))
                 .singleElement()
                 .asString()
                 .contains("CN=between")
@@ -186,19 +186,19 @@ class CredentialsTest {
 
     @Test
     void aRevocationListPastItsNextUpdateIsReported() {
-        settings.put("tls.revocations", folder.resolve("ca.crl").toString());
+        settings.put("tls.revocations", directory.resolve("ca.crl").toString());
         authority.revoke("ca.crl");
         List<String> warnings = new ArrayList<>();
 
-        new Expiry(Clock.systemUTC(), warnings::add).look(read());
+        new CertificateExpiry(Clock.systemUTC(), warnings::add).check(read());
         assertThat(warnings).isEmpty();
-        new Expiry(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)), warnings::add).look(read());
+        new CertificateExpiry(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)), warnings::add).check(read());
         assertThat(warnings).singleElement().asString().contains("revocation list of CN=ca is stale");
     }
 
     @Test
     void theCaOfAnIdentityProviderCannotSignAMember() throws Exception {
-        X509Certificate forged = new TestAuthority(folder, "spire")
+        X509Certificate forged = new TestAuthority(directory, "spire")
                 .write("n2", "CN=n2", List.of("n2.member.store"))
                 .getCertificate();
         X509Certificate[] chain = {forged};
@@ -206,7 +206,7 @@ class CredentialsTest {
                 .settings()
                 .tls();
         try (NodeTls node =
-                Objects.requireNonNull(NodeTls.open(tls, "n1", Map.of("spire", folder.resolve("spire.crt"))))) {
+                Objects.requireNonNull(NodeTls.open(tls, "n1", Map.of("spire", directory.resolve("spire.crt"))))) {
             assertThat(node.isMember(TlsConnectionsTest.session(read().chain().get(0))))
                     .isTrue();
             assertThat(node.isMember(TlsConnectionsTest.session(forged))).isFalse();
@@ -218,39 +218,39 @@ class CredentialsTest {
     }
 
     @Test
-    void authoritiesMustBeSome() {
-        settings.put("tls.authorities", folder.resolve("n1.crt").toString());
+    void theCaFileMustContainOnlyCas() {
+        settings.put("tls.authorities", directory.resolve("n1.crt").toString());
         refusal().hasMessageContaining("contains the certificate of CN=n1, which is not a CA");
     }
 
     @Test
     void revocationsAreReadAndMustBeSignedByTheirIssuer() throws IOException {
         X509Bundle mallory = authority.issue("CN=mallory", builder -> builder);
-        settings.put("tls.revocations", folder.resolve("ca.crl").toString());
+        settings.put("tls.revocations", directory.resolve("ca.crl").toString());
         authority.revoke("ca.crl", mallory);
         assertThat(read().isRevoked(List.of(mallory.getCertificate()))).isTrue();
         assertThat(read().isRevoked(read().chain())).isFalse();
 
-        Files.createDirectory(folder.resolve("forged"));
-        new TestAuthority(folder.resolve("forged"), "ca").revoke("ca.crl", mallory);
-        settings.put("tls.revocations", folder.resolve("forged/ca.crl").toString());
+        Files.createDirectory(directory.resolve("forged"));
+        new TestAuthority(directory.resolve("forged"), "ca").revoke("ca.crl", mallory);
+        settings.put("tls.revocations", directory.resolve("forged/ca.crl").toString());
         refusal().hasMessageContaining("was not signed by CN=ca");
-        Files.writeString(folder.resolve("forged/ca.crl"), "nothing");
+        Files.writeString(directory.resolve("forged/ca.crl"), "nothing");
         refusal().hasMessageContaining("tls.revocations: ");
     }
 
     @Test
-    void onlyTheCasOfThisMomentAreBelievedAndAConnectionOutlivesItsCertificate() throws Exception {
+    void onlyCurrentCasAreTrustedAndExpiryIsIgnoredAfterTheHandshake() throws Exception {
         Instant now = Instant.now();
         X509Bundle old = authority.issue("CN=old", builder -> builder.notBefore(now.minus(Duration.ofDays(9)))
                 .notAfter(now.minus(Duration.ofDays(2))));
-        X509Bundle stranger = new TestAuthority(Files.createDirectory(folder.resolve("other")), "ca")
+        X509Bundle stranger = new TestAuthority(Files.createDirectory(directory.resolve("other")), "ca")
                 .issue("CN=stranger", builder -> builder);
 
-        assertThat(read().disbelief(List.of(old.getCertificate()))).isNull();
-        assertThat(read().disbelief(List.of(old.getCertificate(), authority.ca().getCertificate())))
+        assertThat(read().distrustReason(List.of(old.getCertificate()))).isNull();
+        assertThat(read().distrustReason(List.of(old.getCertificate(), authority.ca().getCertificate())))
                 .isNull();
-        assertThat(read().disbelief(List.of(stranger.getCertificate())))
+        assertThat(read().distrustReason(List.of(stranger.getCertificate())))
                 .contains("not issued by a CA in tls.authorities");
     }
 }

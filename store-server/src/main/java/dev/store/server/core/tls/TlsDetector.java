@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Detects from the first bytes of a connection whether it uses TLS, then removes itself. It sits before the gRPC or
  * HTTP handlers, which therefore need not know about TLS, and it costs plain-text calls nothing.
  */
-final class PlainOrTls extends OptionalSslHandler {
+final class TlsDetector extends OptionalSslHandler {
     private final MemberTls connections;
     private final Executor handshakes;
 
@@ -23,7 +23,7 @@ final class PlainOrTls extends OptionalSslHandler {
      *
      * @param handshakes runs the CPU-intensive steps of the handshake
      */
-    PlainOrTls(SslContext context, MemberTls connections, Executor handshakes) {
+    TlsDetector(SslContext context, MemberTls connections, Executor handshakes) {
         super(context);
         this.connections = connections;
         this.handshakes = handshakes;
@@ -51,6 +51,6 @@ final class PlainOrTls extends OptionalSslHandler {
 
     @Override
     protected @Nullable ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-        return connections.acceptsPlaintext() ? null : new PlainRefused();
+        return connections.acceptsPlaintext() ? null : new PlainTextRejector();
     }
 }

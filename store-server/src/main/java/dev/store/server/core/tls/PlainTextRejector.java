@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Rejects a plain-text connection, and tells the client in its own protocol that TLS is required. No input is passed
  * on.
  */
-final class PlainRefused extends ChannelInboundHandlerAdapter {
+final class PlainTextRejector extends ChannelInboundHandlerAdapter {
     private static final String REASON = "this port takes only connections with TLS (tls.mode: require)";
     private static final String HTTP_1 = "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain; charset=utf-8\r\n"
             + "connection: close\r\ncontent-length: " + (REASON.length() + 1) + "\r\n\r\n" + REASON + "\n";

@@ -11,21 +11,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Warns of certificates that expire soon and of stale revocation lists: when the files change, and then once a day. */
-final class Expiry {
+final class CertificateExpiry {
     static final Duration SOON = Duration.ofDays(30);
     private static final Duration PAUSE = Duration.ofDays(1);
 
     private final Clock clock;
     private final Consumer<String> warnings;
     private Instant next = Instant.MIN;
-    private @Nullable Credentials checked;
+    private @Nullable TlsCredentials checked;
 
-    Expiry(Clock clock, Consumer<String> warnings) {
+    CertificateExpiry(Clock clock, Consumer<String> warnings) {
         this.clock = clock;
         this.warnings = warnings;
     }
 
-    void look(Credentials now) {
+    void check(TlsCredentials now) {
         Instant today = clock.instant();
         if (!today.isBefore(next) || !now.equals(checked)) {
             checked = now;
@@ -35,7 +35,7 @@ final class Expiry {
     }
 
     /** Warnings about certificates that have expired or expire soon, and about stale CRLs. */
-    List<String> soon(Credentials now) {
+    List<String> soon(TlsCredentials now) {
         Instant today = clock.instant();
         Stream<String> certificates = now.all()
                 .filter(certificate -> end(certificate).isBefore(today.plus(SOON)))
@@ -45,14 +45,14 @@ final class Expiry {
                 .filter(list -> list.getNextUpdate() != null
                         && list.getNextUpdate().toInstant().isBefore(today))
                 .map(list -> "the revocation list of "
-                        + Credentials.escaped(list.getIssuerX500Principal().getName())
+                        + TlsCredentials.escaped(list.getIssuerX500Principal().getName())
                         + " is stale: its next update was due at "
                         + list.getNextUpdate().toInstant()
                         + " (expected: a current CRL in the file of tls.revocations; the stale one still applies)");
         return Stream.concat(certificates, lists).toList();
     }
 
-    private static String files(Credentials now, X509Certificate certificate) {
+    private static String files(TlsCredentials now, X509Certificate certificate) {
         if (!now.chain().contains(certificate)) {
             return "tls.authorities";
         }
@@ -63,7 +63,7 @@ final class Expiry {
 
     private static String warning(X509Certificate certificate, Instant today, String files) {
         long days = Duration.between(today, end(certificate)).toDays();
-        return "certificate of " + Credentials.subject(certificate)
+        return "certificate of " + TlsCredentials.subject(certificate)
                 + (end(certificate).isBefore(today) ? " has expired" : " expires in " + days + " days")
                 + ": " + end(certificate) + " (expected: a renewed certificate in the file of " + files + ")";
     }
@@ -72,10 +72,10 @@ final class Expiry {
      * The earliest future expiry of the certificates that this node needs. A CA that has already expired is ignored, as
      * no longer needed.
      */
-    static Instant earliest(Credentials credentials, Instant today) {
+    static Instant earliest(TlsCredentials credentials, Instant today) {
         return credentials
                 .all()
-                .map(Expiry::end)
+                .map(CertificateExpiry::end)
                 .filter(end -> end.isAfter(today))
                 .min(Comparator.naturalOrder())
                 .orElseGet(() -> end(credentials.chain().get(0)));

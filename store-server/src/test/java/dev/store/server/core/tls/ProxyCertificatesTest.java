@@ -21,46 +21,46 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a directory of proxy certificates with missing, mismatched and expired files. */
-class HandedCertificatesTest {
+class ProxyCertificatesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestAuthority authority;
 
     @BeforeEach
     void issue() throws IOException {
-        authority = new TestAuthority(folder, "ca");
+        authority = new TestAuthority(directory, "ca");
         authority.write("node", "CN=node", List.of("n1.member.store"));
-        Files.createDirectory(folder.resolve("proxies"));
-        Files.copy(folder.resolve("ca.crt"), folder.resolve("proxies/ca.pem"));
+        Files.createDirectory(directory.resolve("proxies"));
+        Files.copy(directory.resolve("ca.crt"), directory.resolve("proxies/ca.pem"));
         write("edge", authority.issue("CN=edge", builder -> builder));
     }
 
     private void write(String name, X509Bundle made) throws IOException {
-        Files.writeString(folder.resolve("proxies/" + name + ".pem"), made.getCertificatePathPEM());
-        Files.writeString(folder.resolve("proxies/" + name + "-key.pem"), made.getPrivateKeyPEM());
+        Files.writeString(directory.resolve("proxies/" + name + ".pem"), made.getCertificatePathPEM());
+        Files.writeString(directory.resolve("proxies/" + name + "-key.pem"), made.getPrivateKeyPEM());
     }
 
     private TlsSettings settings() {
         Map<String, String> settings = authority.settings("node", "require");
-        settings.put("tls.proxy-certificates", folder.resolve("proxies").toString());
+        settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         return SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                 .settings()
                 .tls();
     }
 
-    private HandedCertificates open() {
-        return Objects.requireNonNull(HandedCertificates.open(settings()));
+    private ProxyCertificates open() {
+        return Objects.requireNonNull(ProxyCertificates.open(settings()));
     }
 
     @Test
-    void whatDoesNotFitLeavesWhatWasThereAndIsToldOf() throws IOException {
-        try (HandedCertificates handed = open()) {
+    void aMismatchedFileIsReportedAndThePreviousPairStays() throws IOException {
+        try (ProxyCertificates handed = open()) {
             var before = Objects.requireNonNull(handed.of("edge")).key();
             X509Bundle next = authority.issue("CN=edge", builder -> builder);
-            Files.writeString(folder.resolve("proxies/edge.pem"), next.getCertificatePathPEM());
+            Files.writeString(directory.resolve("proxies/edge.pem"), next.getCertificatePathPEM());
 
-            assertThat(handed.look()).isFalse();
+            assertThat(handed.reload()).isFalse();
             assertThat(handed.problems())
                     .singleElement()
                     .asString()
@@ -68,17 +68,17 @@ class HandedCertificatesTest {
             assertThat(Objects.requireNonNull(handed.of("edge")).key()).isEqualTo(before);
 
             write("edge", next);
-            assertThat(handed.look()).isTrue();
+            assertThat(handed.reload()).isTrue();
             assertThat(handed.problems()).isEmpty();
             assertThat(Objects.requireNonNull(handed.of("edge")).key()).isNotEqualTo(before);
         }
     }
 
     @Test
-    void nobodyIsHandedTheKeyOfAMemberOrOfTheAuthority() throws IOException {
+    void memberAndCaKeysAreNeverDistributed() throws IOException {
         write("n2", authority.issue("CN=n2", builder -> builder.addSanDnsName("n2.member.store")));
-        Files.writeString(folder.resolve("proxies/ca-key.pem"), authority.ca().getPrivateKeyPEM());
-        try (HandedCertificates handed = open()) {
+        Files.writeString(directory.resolve("proxies/ca-key.pem"), authority.ca().getPrivateKeyPEM());
+        try (ProxyCertificates handed = open()) {
             assertThat(handed.of("n2")).isNull();
             assertThat(handed.of("ca")).isNull();
             assertThat(handed.problems()).singleElement().asString().contains("n2.pem: is a member certificate");
@@ -90,18 +90,18 @@ class HandedCertificatesTest {
         write("old", authority.issue("CN=old", builder -> builder.notBefore(
                         Instant.now().minus(Duration.ofDays(9)))
                 .notAfter(Instant.now().minus(Duration.ofDays(1)))));
-        try (HandedCertificates handed = open()) {
+        try (ProxyCertificates handed = open()) {
             assertThat(handed.of("old")).isNull();
             assertThat(handed.problems()).singleElement().asString().contains("old.pem: expired at");
         }
     }
 
     @Test
-    void aFolderThatIsNotThereIsNamed() throws IOException {
-        Files.move(folder.resolve("proxies"), folder.resolve("elsewhere"));
+    void aMissingDirectoryIsReported() throws IOException {
+        Files.move(directory.resolve("proxies"), directory.resolve("elsewhere"));
 
         assertThatThrownBy(this::open)
                 .isInstanceOf(TlsException.class)
-                .hasMessageContaining("tls.proxy-certificates: " + folder.resolve("proxies"));
+                .hasMessageContaining("tls.proxy-certificates: " + directory.resolve("proxies"));
     }
 }
