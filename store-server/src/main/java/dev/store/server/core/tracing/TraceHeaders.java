@@ -46,7 +46,7 @@ final class TraceHeaders {
     }
 
     /** The trace context that makes a span the parent of further work. */
-    static TraceContext naming(Span span) {
+    static TraceContext contextOf(Span span) {
         TraceContext.Builder named = TraceContext.newBuilder();
         W3CTraceContextPropagator.getInstance().inject(Context.root().with(span), named, (carrier, name, value) -> {
             if (carrier != null && name.equals(PARENT)) {

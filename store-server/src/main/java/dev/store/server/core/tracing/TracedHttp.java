@@ -34,7 +34,7 @@ final class TracedHttp extends SimpleDecoratingHttpService {
         }
         span.setAttribute(METHOD, request.method().name());
         span.setAttribute(ROUTE, route);
-        TraceContext own = TraceHeaders.naming(span);
+        TraceContext own = TraceHeaders.contextOf(span);
         HttpRequest traced = request.withHeaders(request.headers().toBuilder()
                 .set(TraceHeaders.PARENT, own.getParent())
                 .set(TraceHeaders.STATE, own.getState())

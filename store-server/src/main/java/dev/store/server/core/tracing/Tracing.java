@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tracing implements CallTracer, WriteTraceListener, AutoCloseable {
     private static final Duration DELAY = Duration.ofSeconds(1);
-    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
     private static final String PATH = "/v1/traces";
 
     private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("service.name");
@@ -85,7 +85,7 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
         span.setAttribute(SYSTEM, "grpc");
         span.setAttribute(METHOD_SERVICE, String.valueOf(method.getServiceName()));
         span.setAttribute(METHOD, String.valueOf(method.getBareMethodName()));
-        return new CallSpan(span);
+        return new OpenTelemetrySpan(span);
     }
 
     /** Decorates an HTTP service with tracing. */
@@ -123,13 +123,13 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
 
     private record Part(String name, long from, long to) {}
 
-    private static final class CallSpan implements ActiveSpan {
+    private static final class OpenTelemetrySpan implements ActiveSpan {
         private final Span span;
         private final TraceContext context;
 
-        CallSpan(Span span) {
+        OpenTelemetrySpan(Span span) {
             this.span = span;
-            this.context = TraceHeaders.naming(span);
+            this.context = TraceHeaders.contextOf(span);
         }
 
         @Override
@@ -150,6 +150,6 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
     /** Flushes the pending spans. A slow collector delays shutdown only until a short timeout. */
     @Override
     public void close() {
-        provider.shutdown().join(LAST_WORDS.toMillis(), TimeUnit.MILLISECONDS);
+        provider.shutdown().join(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -3,7 +3,7 @@ package dev.store.server.core.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
-import dev.store.server.core.tracing.Collector.Received;
+import dev.store.server.core.tracing.FakeCollector.Received;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -27,17 +27,17 @@ class TracingTest {
     private static final String APPLICATION = "00f067aa0ba902b7";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
-    private static Collector collector;
+    private static FakeCollector collector;
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        collector = new Collector();
-        Path headers = Files.writeString(folder.resolve("headers"), "Authorization: Bearer sesame\n");
+        collector = new FakeCollector();
+        Path headers = Files.writeString(directory.resolve("headers"), "Authorization: Bearer sesame\n");
         cluster = TestCluster.start(
-                folder.resolve("cluster"),
+                directory.resolve("cluster"),
                 3,
                 Map.of(
                         "tracing.endpoint",
@@ -103,7 +103,7 @@ class TracingTest {
     }
 
     @Test
-    void aRequestOverHttpHasTheCallsThatAreMadeForItAsParts() throws Exception {
+    void anHttpRequestIsTheParentOfItsGrpcCalls() throws Exception {
         String trace = "5bf92f3577b34da6a3ce929d0e0e4736";
 
         HttpClient.newHttpClient()
@@ -123,7 +123,7 @@ class TracingTest {
     }
 
     @Test
-    void whoDoesNotWantToBeTracedIsNot() throws Exception {
+    void anUnsampledCallIsNotTraced() throws Exception {
         String quiet = "6bf92f3577b34da6a3ce929d0e0e4736";
         String after = "7bf92f3577b34da6a3ce929d0e0e4736";
 

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.GZIPInputStream;
 
 /** A fake OpenTelemetry collector, which receives spans as protobuf over HTTP. */
-final class Collector implements AutoCloseable {
+final class FakeCollector implements AutoCloseable {
     private final HttpServer server;
     private final Queue<Received> spans = new ConcurrentLinkedQueue<>();
     final Set<String> authorizations = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ final class Collector implements AutoCloseable {
         }
     }
 
-    Collector() throws IOException {
+    FakeCollector() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/v1/traces", this::take);
         server.start();
@@ -69,9 +69,9 @@ final class Collector implements AutoCloseable {
                     resource.getScopeSpansList().forEach(scope -> scope.getSpansList()
                             .forEach(span -> spans.add(new Received(member, span))));
                 });
-        byte[] answer = ExportTraceServiceResponse.getDefaultInstance().toByteArray();
+        byte[] response = ExportTraceServiceResponse.getDefaultInstance().toByteArray();
         exchange.getResponseHeaders().set("Content-Type", "application/x-protobuf");
-        exchange.sendResponseHeaders(200, answer.length == 0 ? -1 : answer.length);
+        exchange.sendResponseHeaders(200, response.length == 0 ? -1 : response.length);
         exchange.close();
     }
 
