@@ -44,7 +44,7 @@ public record FlatRoute(
         for (int i = 0; i < policy.getRoutesCount(); i++) {
             TrafficRoute route = policy.getRoutes(i);
             FlatRoute template = template(policy, route, RouteMatching.label(route, i));
-            for (TrafficMatch match : MatchCheck.of(route)) {
+            for (TrafficMatch match : MatchValidator.of(route)) {
                 PathCondition.of(match).forEach(path -> template.expand(route, match, path, routes));
             }
         }

@@ -69,7 +69,7 @@ final class HostOwnership {
         Map<String, Set<HostClaim>> claims = new TreeMap<>();
         Stream.concat(
                         policies.policies(namespace).values().stream(),
-                        policies.grays(namespace).values().stream().map(GrayPolicy::version))
+                        policies.canaries(namespace).values().stream().map(CanaryPolicy::version))
                 .map(TrafficVersion::getPolicy)
                 .forEach(policy -> claims.computeIfAbsent(policy.getService(), service -> new LinkedHashSet<>())
                         .addAll(HostClaim.of(policy.getService(), policy).keySet()));
@@ -132,8 +132,8 @@ final class HostOwnership {
     }
 
     private static void refuse(HostClaim claim, String position, String reason) {
-        Problems problems = new Problems();
+        PolicyProblems problems = new PolicyProblems();
         problems.add(position, reason);
-        problems.refuse(claim.service());
+        problems.throwIfAny(claim.service());
     }
 }

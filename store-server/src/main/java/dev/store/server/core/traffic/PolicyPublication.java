@@ -5,14 +5,14 @@ import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The rule for configuration entries of the group {@value PolicyRule#GROUP}: each is a valid policy, and takes no other team's host. */
+/** The rule for configuration entries of the group {@value PolicyParser#GROUP}: each is a valid policy, and takes no other team's host. */
 public final class PolicyPublication implements ContentRule {
-    private final PolicyRule rule;
+    private final PolicyParser rule;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
 
     /** Creates the rule from the views that it consults. */
-    public PolicyPublication(PolicyRule rule, TrafficPolicies policies, ServiceDirectory services) {
+    public PolicyPublication(PolicyParser rule, TrafficPolicies policies, ServiceDirectory services) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;
@@ -20,7 +20,7 @@ public final class PolicyPublication implements ContentRule {
 
     @Override
     public String group() {
-        return PolicyRule.GROUP;
+        return PolicyParser.GROUP;
     }
 
     @Override

@@ -30,12 +30,12 @@ final class PolicyReader {
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,18}");
     private static final Map<String, String> OTHER_NAMES = Map.of("leastresponsetime", "peakewma", "strict", "mutual");
 
-    private final Problems problems;
+    private final PolicyProblems problems;
     private final boolean asWritten;
     private final Set<String> zeros = new LinkedHashSet<>();
 
     /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
-    PolicyReader(Problems problems, boolean asWritten) {
+    PolicyReader(PolicyProblems problems, boolean asWritten) {
         this.asWritten = asWritten;
         this.problems = problems;
     }
@@ -50,7 +50,7 @@ final class PolicyReader {
         if (tree.isObject()) {
             message("", tree, policy);
         } else {
-            problems.add("", shown(tree) + " (expected: fields such as routes, timeout, balancing)");
+            problems.add("", describe(tree) + " (expected: fields such as routes, timeout, balancing)");
         }
         return policy.build();
     }
@@ -83,7 +83,7 @@ final class PolicyReader {
             return;
         }
         if (descriptor.isMapField()) {
-            texts(path, value, descriptor, target);
+            stringMap(path, value, descriptor, target);
         } else if (descriptor.isRepeated()) {
             list(path, value, field, target);
         } else if (part) {
@@ -105,13 +105,13 @@ final class PolicyReader {
 
     private boolean isMapping(String path, JsonNode value) {
         if (!value.isObject()) {
-            problems.add(path, shown(value) + " (expected: a mapping)");
+            problems.add(path, describe(value) + " (expected: a mapping)");
         }
         return value.isObject();
     }
 
     /** Reads a map of strings. */
-    private void texts(String path, JsonNode value, FieldDescriptor descriptor, Message.Builder target) {
+    private void stringMap(String path, JsonNode value, FieldDescriptor descriptor, Message.Builder target) {
         if (!isMapping(path, value)) {
             return;
         }
@@ -187,14 +187,14 @@ final class PolicyReader {
     private @Nullable Object scalar(String path, JsonNode written, PolicyFields.Field field) {
         JsonNode value = WrittenScalar.typed(written);
         if (!value.isValueNode() || value.isNull()) {
-            problems.add(path, shown(value) + " (expected: a single value)");
+            problems.add(path, describe(value) + " (expected: a single value)");
             return null;
         }
         return switch (field.descriptor().getJavaType()) {
             case STRING -> text(path, written);
             case BOOLEAN -> {
                 if (!value.isBoolean()) {
-                    problems.add(path, shown(value) + " (expected: true or false)");
+                    problems.add(path, describe(value) + " (expected: true or false)");
                 }
                 yield value.asBoolean();
             }
@@ -211,19 +211,19 @@ final class PolicyReader {
 
     private @Nullable String text(String path, JsonNode value) {
         if (!value.isValueNode() || value.isNull()) {
-            problems.add(path, shown(value) + " (expected: a string)");
+            problems.add(path, describe(value) + " (expected: a string)");
             return null;
         }
         String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
-        if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isHalf((char) c))) {
-            problems.add(path, shown(value) + " (expected: at most " + LONGEST + " printable characters)");
+        if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isSurrogate((char) c))) {
+            problems.add(path, describe(value) + " (expected: at most " + LONGEST + " printable characters)");
             return null;
         }
         return text;
     }
 
     /** Rejects UTF-16 surrogates: protobuf cannot encode unpaired ones, and routing has no use for pairs. */
-    private static boolean isHalf(char c) {
+    private static boolean isSurrogate(char c) {
         return Character.isSurrogate(c);
     }
 
@@ -231,7 +231,7 @@ final class PolicyReader {
         Duration time = TimeText.parse(value.asText());
         if (time == null) {
             String unit = value.isNumber() ? " has no unit" : "";
-            problems.add(path, shown(value) + unit + " (expected: a duration such as 500ms, 2s or 1m)");
+            problems.add(path, describe(value) + unit + " (expected: a duration such as 500ms, 2s or 1m)");
             return null;
         }
         return time.toMillis();
@@ -244,7 +244,7 @@ final class PolicyReader {
             text = share.group(1);
         }
         if (!WHOLE.matcher(text).matches() || Math.abs(Long.parseLong(text)) > most) {
-            problems.add(path, shown(value) + " (expected: a whole number)");
+            problems.add(path, describe(value) + " (expected: a whole number)");
             return null;
         }
         return Long.parseLong(text);
@@ -268,12 +268,12 @@ final class PolicyReader {
         }
         problems.add(
                 path,
-                shown(value) + " (expected: " + String.join(", ", names) + Suggestion.forName(value.asText(), names)
+                describe(value) + " (expected: " + String.join(", ", names) + Suggestion.forName(value.asText(), names)
                         + ")");
         return null;
     }
 
-    private static String shown(JsonNode value) {
+    private static String describe(JsonNode value) {
         return value.isValueNode()
                 ? value.isNull() ? "nothing" : PrintableText.of(value.asText())
                 : value.isArray() ? "a list" : "a mapping";
@@ -281,7 +281,7 @@ final class PolicyReader {
 
     /** Escapes a name for use in the position of an error. */
     private static String safe(String name) {
-        String shown = PrintableText.of(name);
-        return shown.substring(1, shown.length() - 1);
+        String describe = PrintableText.of(name);
+        return describe.substring(1, describe.length() - 1);
     }
 }

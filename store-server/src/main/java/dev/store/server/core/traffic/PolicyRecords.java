@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class PolicyRecords {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyRecords.class);
 
-    private final PolicyRule rule;
+    private final PolicyParser rule;
     private final String namespace;
     private final String service;
     private final ConfigRecord entry;
@@ -30,12 +30,12 @@ final class PolicyRecords {
     /** The versions in use, by number. The value is null if the content is not a valid policy. */
     private final Map<Long, @Nullable TrafficVersion> versions = new HashMap<>();
 
-    private @Nullable ConfigGrayRecord gray;
+    private @Nullable ConfigGrayRecord canary;
 
     /**
      * @param entry the entry record, which names the versions in use
      */
-    PolicyRecords(PolicyRule rule, String namespace, String service, KeyRecord entry) {
+    PolicyRecords(PolicyParser rule, String namespace, String service, KeyRecord entry) {
         this.rule = rule;
         this.namespace = namespace;
         this.service = service;
@@ -45,7 +45,7 @@ final class PolicyRecords {
     /** Adds the record of a version or of a canary release. */
     void add(RecordKind kind, ByteString key, KeyRecord row) {
         if (kind == RecordKind.CONFIG_GRAY) {
-            gray = parse(ConfigGrayRecord.parser(), row);
+            canary = parse(ConfigGrayRecord.parser(), row);
         } else if (kind == RecordKind.CONFIG_VERSION) {
             long number = RecordKey.number(key);
             if (number == newestNumber() || number == entry.getGrayVersion()) {
@@ -66,21 +66,21 @@ final class PolicyRecords {
 
     /** The canary release after these records are applied, given the one {@code before}. */
     @Nullable
-    GrayPolicy gray(@Nullable GrayPolicy before) {
+    CanaryPolicy canary(@Nullable CanaryPolicy before) {
         if (entry.getGrayVersion() == 0) {
             return null;
         }
-        if (gray == null) {
+        if (canary == null) {
             return before;
         }
         TrafficVersion version =
                 versions.getOrDefault(entry.getGrayVersion(), before == null ? null : before.version());
         return version == null
                 ? null
-                : new GrayPolicy(
+                : new CanaryPolicy(
                         version,
-                        new CanaryRule(namespace, name(), gray.getRule()),
-                        gray.getRule().getSerializedSize());
+                        new CanaryRule(namespace, name(), canary.getRule()),
+                        canary.getRule().getSerializedSize());
     }
 
     private @Nullable TrafficVersion version(long number, KeyRecord row) {
@@ -112,6 +112,6 @@ final class PolicyRecords {
     }
 
     private String name() {
-        return PolicyRule.GROUP + "/" + service;
+        return PolicyParser.GROUP + "/" + service;
     }
 }

@@ -40,29 +40,29 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     private static final int FIELDS_FACTOR = 13;
 
-    private record Place(String namespace, String service) {}
+    private record ServiceKey(String namespace, String service) {}
 
     /** The policies of one namespace, by service. */
-    private record Policies(NavigableMap<String, TrafficVersion> newest, Map<String, GrayPolicy> grays) {
+    private record Policies(NavigableMap<String, TrafficVersion> newest, Map<String, CanaryPolicy> canaries) {
         Policies() {
             this(new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
         }
     }
 
-    private final PolicyRule rule;
+    private final PolicyParser rule;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("traffic policies", 32);
     private volatile Map<String, Policies> shown = new ConcurrentHashMap<>();
 
     // Accessed only by the feed thread.
-    private Map<Place, PolicyRecords> loading = new HashMap<>();
+    private Map<ServiceKey, PolicyRecords> loading = new HashMap<>();
 
     private long heldBytes;
 
     /**
      * @param rule parses policies
      */
-    public PolicyView(PolicyRule rule) {
+    public PolicyView(PolicyParser rule) {
         this.rule = rule;
     }
 
@@ -78,9 +78,9 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     }
 
     @Override
-    public Map<String, GrayPolicy> grays(String namespace) {
+    public Map<String, CanaryPolicy> canaries(String namespace) {
         Policies policies = shown.get(namespace);
-        return policies == null ? Map.of() : policies.grays;
+        return policies == null ? Map.of() : policies.canaries;
     }
 
     @Override
@@ -107,19 +107,19 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     @Override
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
-        Place place = place(namespace, kind, put.getKey());
+        ServiceKey place = place(namespace, kind, put.getKey());
         if (place == null) {
             return false;
         }
         return kind == RecordKind.CONFIG_GRAY
-                ? !grays(namespace).containsKey(place.service)
+                ? !canaries(namespace).containsKey(place.service)
                 : kind == RecordKind.CONFIG && policy(namespace, place.service) == null;
     }
 
     /** The service whose policy a record belongs to; null if the record belongs to another entry. */
-    private static @Nullable Place place(String namespace, RecordKind kind, ByteString key) {
-        return key.startsWith(RecordKey.of(kind, PolicyRule.GROUP))
-                ? new Place(namespace, RecordKey.parts(key, 2).get(1))
+    private static @Nullable ServiceKey place(String namespace, RecordKind kind, ByteString key) {
+        return key.startsWith(RecordKey.of(kind, PolicyParser.GROUP))
+                ? new ServiceKey(namespace, RecordKey.parts(key, 2).get(1))
                 : null;
     }
 
@@ -135,8 +135,8 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     /** An entry record must precede the entry's other records, as it does in key order. */
     private void collect(
-            Map<Place, PolicyRecords> to, String namespace, RecordKind kind, ByteString key, KeyRecord row) {
-        Place place = place(namespace, kind, key);
+            Map<ServiceKey, PolicyRecords> to, String namespace, RecordKind kind, ByteString key, KeyRecord row) {
+        ServiceKey place = place(namespace, kind, key);
         if (place == null) {
             return;
         }
@@ -160,7 +160,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     @Override
     public void apply(long revision, List<RecordChange> changes) {
-        Map<Place, PolicyRecords> written = new HashMap<>();
+        Map<ServiceKey, PolicyRecords> written = new HashMap<>();
         changes.stream()
                 .sorted(Comparator.comparing(change -> change.kind() != RecordKind.CONFIG))
                 .forEachOrdered(change -> {
@@ -176,35 +176,35 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     }
 
     /** Adds the services whose {@linkplain ResolvedPolicy resolved policies} include one of the changed ones. */
-    private Set<Place> withDependents(Set<Place> changed) {
-        Set<Place> all = new HashSet<>(changed);
-        for (String namespace : changed.stream().map(Place::namespace).collect(Collectors.toSet())) {
+    private Set<ServiceKey> withDependents(Set<ServiceKey> changed) {
+        Set<ServiceKey> all = new HashSet<>(changed);
+        for (String namespace : changed.stream().map(ServiceKey::namespace).collect(Collectors.toSet())) {
             boolean grown = true;
             for (int depth = 0; grown && depth < Limits.TRAFFIC_MERGED_DEPTH; depth++) {
                 grown = all.addAll(Stream.concat(
                                 policies(namespace).values().stream(),
-                                grays(namespace).values().stream().map(GrayPolicy::version))
+                                canaries(namespace).values().stream().map(CanaryPolicy::version))
                         .map(TrafficVersion::getPolicy)
                         .filter(policy -> ResolvedPolicy.leadsTo(policy)
-                                .anyMatch(target -> all.contains(new Place(namespace, target))))
-                        .map(policy -> new Place(namespace, policy.getService()))
+                                .anyMatch(target -> all.contains(new ServiceKey(namespace, target))))
+                        .map(policy -> new ServiceKey(namespace, policy.getService()))
                         .toList());
             }
         }
         return all;
     }
 
-    private void show(Map<String, Policies> all, Place place, PolicyRecords records) {
+    private void show(Map<String, Policies> all, ServiceKey place, PolicyRecords records) {
         Policies policies = all.computeIfAbsent(place.namespace, name -> new Policies());
         heldBytes -= bytes(policies, place.service);
         // Update in this order, so that a canary caller never sees the old version during a promotion.
         policies.newest.compute(place.service, (service, before) -> records.newest(before));
-        policies.grays.compute(place.service, (service, before) -> records.gray(before));
+        policies.canaries.compute(place.service, (service, before) -> records.canary(before));
         heldBytes += bytes(policies, place.service);
     }
 
     private static long bytes(Policies policies, String service) {
-        GrayPolicy gray = policies.grays.get(service);
+        CanaryPolicy gray = policies.canaries.get(service);
         return bytes(policies.newest.get(service))
                 + (gray == null ? 0 : bytes(gray.version()) + (long) FIELDS_FACTOR * gray.ruleBytes());
     }

@@ -22,7 +22,7 @@ final class PublicationCheck {
 
     private PublicationCheck() {}
 
-    static void run(TrafficPolicy policy, Problems problems) {
+    static void run(TrafficPolicy policy, PolicyProblems problems) {
         forEachMatch(policy, (position, match) -> {
             regex(position + ".pathRegex", match.getPathRegex(), problems);
             for (int i = 0; i < match.getHeadersCount(); i++) {
@@ -57,7 +57,7 @@ final class PublicationCheck {
         }
     }
 
-    private static void regex(String position, String regex, Problems problems) {
+    private static void regex(String position, String regex, PolicyProblems problems) {
         String problem = ProxyRegex.problem(regex);
         if (problem != null) {
             problems.add(position, PrintableText.of(regex) + ": " + problem + " (expected: smaller repetition counts)");
@@ -65,7 +65,7 @@ final class PublicationCheck {
     }
 
     /** A proxy needs a copy of the matching routes for each host and path that the policy claims. */
-    private static void size(TrafficPolicy policy, Problems problems) {
+    private static void size(TrafficPolicy policy, PolicyProblems problems) {
         List<FlatRoute> routes = FlatRoute.of(policy);
         List<List<FlatRoute>> copies = new ArrayList<>(List.of(routes));
         long bytes = routes.stream().mapToLong(ResolvedPolicy::bytes).sum();
@@ -94,7 +94,7 @@ final class PublicationCheck {
         }
     }
 
-    private static void destinations(TrafficPolicy policy, Problems problems) {
+    private static void destinations(TrafficPolicy policy, PolicyProblems problems) {
         Set<List<String>> destinations = new HashSet<>();
         for (TrafficRoute route : policy.getRoutesList()) {
             route.getTargetsList()

@@ -19,11 +19,11 @@ public interface TrafficPolicies {
     NavigableMap<String, TrafficVersion> policies(String namespace);
 
     /** A live view of the canary releases in a namespace, by service. */
-    Map<String, GrayPolicy> grays(String namespace);
+    Map<String, CanaryPolicy> canaries(String namespace);
 
     /** The policy version that applies to a caller; null if there is none. */
     default @Nullable TrafficVersion policyFor(CanaryCandidate caller, String namespace, String service) {
-        GrayPolicy gray = grays(namespace).get(service);
+        CanaryPolicy gray = canaries(namespace).get(service);
         return gray != null && gray.rule().selects(caller) ? gray.version() : policy(namespace, service);
     }
 

@@ -8,8 +8,8 @@ import dev.store.server.compat.spring.SpringModule;
 import dev.store.server.compat.xds.XdsModule;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyPublication;
-import dev.store.server.core.traffic.PolicyRule;
 import dev.store.server.core.traffic.PolicyView;
 import dev.store.server.service.access.AccessModule;
 import dev.store.server.service.audit.AuditModule;
@@ -27,7 +27,7 @@ public final class BuiltInModules {
     private BuiltInModules() {}
 
     public static List<ServerModule> of(NodeThreads threads) {
-        PolicyRule traffic = new PolicyRule(ConfigModule.trees());
+        PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
         DiscoveryModule services = new DiscoveryModule(threads.watches());
         return List.of(

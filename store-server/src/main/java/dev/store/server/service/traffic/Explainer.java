@@ -21,11 +21,11 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.traffic.CanaryPolicy;
 import dev.store.server.core.traffic.FlatRoute;
-import dev.store.server.core.traffic.GrayPolicy;
 import dev.store.server.core.traffic.HostTable;
 import dev.store.server.core.traffic.PolicyNotes;
-import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.LinkedHashSet;
@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains where a traffic policy routes a call, and why. */
 final class Explainer {
-    private final PolicyRule rule;
+    private final PolicyParser rule;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
     private final Authorizer gate;
 
     /** @param gate decides which services the caller may read */
-    Explainer(PolicyRule rule, TrafficPolicies policies, ServiceDirectory services, Authorizer gate) {
+    Explainer(PolicyParser rule, TrafficPolicies policies, ServiceDirectory services, Authorizer gate) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;
@@ -195,7 +195,7 @@ final class Explainer {
         }
         TrafficVersion version =
                 policies.policyFor(CanaryCandidate.ofTrafficCaller(request.getCaller(), ""), caller.namespace(), request.getService());
-        GrayPolicy gray = policies.grays(caller.namespace()).get(request.getService());
+        CanaryPolicy gray = policies.canaries(caller.namespace()).get(request.getService());
         if (gray != null) {
             notes.add("version " + gray.version().getVersion() + " is in a canary release, which "
                     + (gray.version().equals(version) ? "selects" : "does not select") + " this caller");

@@ -114,7 +114,7 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
                             ? policies.policies(wanted.namespace()).keySet()
                             : wanted.services());
             if (wanted.services().isEmpty()) {
-                changed.addAll(policies.grays(wanted.namespace()).keySet());
+                changed.addAll(policies.canaries(wanted.namespace()).keySet());
             }
             changed.addAll(sent.keySet());
         }

@@ -7,14 +7,14 @@ import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyView;
 import java.util.List;
 import java.util.concurrent.Executor;
 
 /** The server module for traffic policies. */
 public final class TrafficModule implements ServerModule {
-    private final PolicyRule rule;
+    private final PolicyParser rule;
     private final PolicyView policies;
     private final ServiceDirectory services;
     private final PolicyWatches watches;
@@ -27,7 +27,7 @@ public final class TrafficModule implements ServerModule {
      * @param services the known services
      * @param executor runs the send loops of watches
      */
-    public TrafficModule(PolicyRule rule, PolicyView policies, ServiceDirectory services, Executor executor) {
+    public TrafficModule(PolicyParser rule, PolicyView policies, ServiceDirectory services, Executor executor) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;

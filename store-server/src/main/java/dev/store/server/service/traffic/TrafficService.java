@@ -22,7 +22,7 @@ import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.Records;
-import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +64,7 @@ final class TrafficService {
 
     /** The name of a service's policy entry for permission checks. An empty service means all policies. */
     private static NameRange entry(String service) {
-        String name = PolicyRule.GROUP + "/" + service;
+        String name = PolicyParser.GROUP + "/" + service;
         return service.isEmpty()
                 ? NameRange.prefix(com.google.protobuf.ByteString.copyFromUtf8(name))
                 : NameRange.of(name);

@@ -25,7 +25,7 @@ class PolicyMemoryTest {
     private static final int POLICIES = 1_500;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final PolicyView view = new PolicyView(new PolicyRule((group, name, type, content) -> {
+    private final PolicyView view = new PolicyView(new PolicyParser((group, name, type, content) -> {
         try {
             return JSON.readTree(content.toByteArray());
         } catch (IOException e) {
@@ -56,7 +56,7 @@ class PolicyMemoryTest {
             view.load(
                     "default",
                     RecordKind.CONFIG,
-                    RecordKey.of(RecordKind.CONFIG, PolicyRule.GROUP, "service-" + i),
+                    RecordKey.of(RecordKind.CONFIG, PolicyParser.GROUP, "service-" + i),
                     row(ConfigRecord.newBuilder().setNewestVersion(1).build().toByteString()));
         }
         for (int i = 0; i < POLICIES; i++) {
@@ -67,7 +67,7 @@ class PolicyMemoryTest {
             view.load(
                     "default",
                     RecordKind.CONFIG_VERSION,
-                    RecordKey.numbered(RecordKey.of(RecordKind.CONFIG_VERSION, PolicyRule.GROUP, "service-" + i), 1),
+                    RecordKey.numbered(RecordKey.of(RecordKind.CONFIG_VERSION, PolicyParser.GROUP, "service-" + i), 1),
                     row(version.toByteString()));
         }
         view.loaded(1);

@@ -8,7 +8,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.server.core.traffic.PolicyNotes;
-import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.ProxyRegex;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a traffic policy is parsed on publication and when it is loaded from storage. */
 class PolicyDraftTest {
-    private final PolicyRule rule = new PolicyRule(ConfigModule.trees());
+    private final PolicyParser rule = new PolicyParser(ConfigModule.trees());
     private final List<String> notes = new ArrayList<>();
 
     private TrafficPolicy draft(String yaml) {

@@ -7,7 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficPolicy;
-import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.testing.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class PolicyRuleFuzzTest {
 
     @Test
     void policiesAreRefusedWithAReasonOrUnderstoodByAll() {
-        PolicyRule rule = new PolicyRule(ConfigModule.trees());
+        PolicyParser rule = new PolicyParser(ConfigModule.trees());
         Fuzz.damage(SAMPLES, text -> {
             try {
                 TrafficPolicy policy = rule.readDraft(

@@ -18,14 +18,14 @@ import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficTls;
 import dev.store.api.v1.TrafficValueMatch;
-import dev.store.server.core.traffic.PolicyRule;
+import dev.store.server.core.traffic.PolicyParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parsing and validation of traffic policies. */
 class PolicyRuleTest {
-    private static final PolicyRule RULE = new PolicyRule(ConfigModule.trees());
+    private static final PolicyParser RULE = new PolicyParser(ConfigModule.trees());
 
     private static TrafficPolicy read(String yaml) {
         return RULE.read("payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml));

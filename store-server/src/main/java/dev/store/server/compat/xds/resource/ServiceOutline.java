@@ -65,7 +65,7 @@ public final class ServiceOutline {
 
     /** The services that are registered or have a policy for this client. A name can occur twice. */
     public Stream<String> services(String namespace, CanaryCandidate client) {
-        Stream<String> withCanary = policies.grays(namespace).entrySet().stream()
+        Stream<String> withCanary = policies.canaries(namespace).entrySet().stream()
                 .filter(release -> release.getValue().rule().selects(client))
                 .map(Map.Entry::getKey);
         return Stream.of(services.names(namespace).stream(), policies.policies(namespace).keySet().stream(), withCanary)

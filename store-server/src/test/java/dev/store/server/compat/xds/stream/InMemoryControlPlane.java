@@ -20,7 +20,7 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.traffic.GrayPolicy;
+import dev.store.server.core.traffic.CanaryPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import dev.store.server.testing.AnswersTaken;
 import java.net.UnknownHostException;
@@ -160,7 +160,7 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
     }
 
     @Override
-    public Map<String, GrayPolicy> grays(String namespace) {
+    public Map<String, CanaryPolicy> canaries(String namespace) {
         return Map.of();
     }
 

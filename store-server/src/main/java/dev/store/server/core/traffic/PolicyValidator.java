@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * Validates a parsed traffic policy. It does not look at other services, so a policy can be published before its
  * targets exist.
  */
-final class PolicyCheck {
+final class PolicyValidator {
     private static final Pattern SERVICE = Pattern.compile("[A-Za-z0-9._:@-]{1,128}");
     private static final Pattern SUBSET = Pattern.compile("[a-z0-9-]{1,63}");
     /** A host name, or a URI. */
@@ -31,17 +31,17 @@ final class PolicyCheck {
     private static final Set<Integer> REDIRECTS = Set.of(0, 301, 302, 303, 307, 308);
     private static final long HOUR_MS = 3_600_000;
 
-    private final Problems problems;
+    private final PolicyProblems problems;
     private final TrafficPolicy policy;
     private final Set<String> subsets = new LinkedHashSet<>();
-    private final MatchCheck matches;
-    private final RulesCheck rules;
+    private final MatchValidator matches;
+    private final RulesValidator rules;
 
-    PolicyCheck(TrafficPolicy policy, Problems problems) {
+    PolicyValidator(TrafficPolicy policy, PolicyProblems problems) {
         this.policy = policy;
         this.problems = problems;
-        this.matches = new MatchCheck(problems);
-        this.rules = new RulesCheck(problems);
+        this.matches = new MatchValidator(problems);
+        this.rules = new RulesValidator(problems);
     }
 
     /** Adds all validation errors of the policy to the collected problems. */
@@ -53,23 +53,23 @@ final class PolicyCheck {
                             + Limits.TRAFFIC_POLICY_BYTES + ")");
             return;
         }
-        most("subsets", policy.getSubsetsCount(), Limits.TRAFFIC_SUBSETS);
+        requireAtMost("subsets", policy.getSubsetsCount(), Limits.TRAFFIC_SUBSETS);
         for (int i = 0; i < policy.getSubsetsCount(); i++) {
             subset("subsets[" + i + "]", policy.getSubsets(i));
         }
-        most("routes", policy.getRoutesCount(), Limits.TRAFFIC_ROUTES);
+        requireAtMost("routes", policy.getRoutesCount(), Limits.TRAFFIC_ROUTES);
         Set<String> names = new HashSet<>();
         for (int i = 0; i < policy.getRoutesCount(); i++) {
             TrafficRoute route = policy.getRoutes(i);
             String path = "routes[" + i + "]";
             if (!route.getName().isEmpty()) {
                 text(path + ".name", route.getName(), 63);
-                once(path + ".name", route.getName(), names);
+                requireUnique(path + ".name", route.getName(), names);
             }
             route(path, route);
         }
         if (problems.isEmpty()) {
-            Unreachable.find(policy, problems);
+            UnreachableRoutes.find(policy, problems);
         }
         rules.rules("", policy.getRules());
         callers();
@@ -81,14 +81,14 @@ final class PolicyCheck {
                     path + ".name",
                     PrintableText.of(subset.getName()) + " (expected: 1 to 63 characters of a-z 0-9 -)");
         }
-        once(path + ".name", subset.getName(), subsets);
+        requireUnique(path + ".name", subset.getName(), subsets);
         if (subset.getVersion().isEmpty() && subset.getTagsCount() == 0 && subset.getMetadataCount() == 0) {
             problems.add(path, "selects no instances (expected: version, tags or metadata)");
         }
     }
 
     private void route(String path, TrafficRoute route) {
-        most(path + ".matches", route.getMatchesCount(), Limits.TRAFFIC_MATCHES);
+        requireAtMost(path + ".matches", route.getMatchesCount(), Limits.TRAFFIC_MATCHES);
         for (int i = 0; i < route.getMatchesCount(); i++) {
             matches.match(path + ".matches[" + i + "]", route.getMatches(i));
         }
@@ -112,7 +112,7 @@ final class PolicyCheck {
     }
 
     private void targets(String path, TrafficRoute route) {
-        most(path, route.getTargetsCount(), Limits.TRAFFIC_TARGETS);
+        requireAtMost(path, route.getTargetsCount(), Limits.TRAFFIC_TARGETS);
         Set<List<String>> seen = new HashSet<>();
         int sum = 0;
         boolean whole = true;
@@ -213,12 +213,12 @@ final class PolicyCheck {
         between("ejection.afterFailures", policy.getEjection().getAfterFailures(), 0, 1_000);
         rules.time("ejection.time", policy.getEjection().getTimeMs(), HOUR_MS);
         between("ejection.maxPercent", policy.getEjection().getMaxPercent(), 0, 100);
-        most("failoverZones", policy.getFailoverZonesCount(), Limits.TRAFFIC_TARGETS);
+        requireAtMost("failoverZones", policy.getFailoverZonesCount(), Limits.TRAFFIC_TARGETS);
         Set<String> zones = new HashSet<>();
         for (int i = 0; i < policy.getFailoverZonesCount(); i++) {
             String path = "failoverZones[" + i + "]";
             text(path, policy.getFailoverZones(i), Limits.DISCOVERY_NAME_CHARACTERS);
-            once(path, policy.getFailoverZones(i), zones);
+            requireUnique(path, policy.getFailoverZones(i), zones);
         }
         rules.time("slowStart", policy.getSlowStartMs(), HOUR_MS);
         if (policy.hasTls()) {
@@ -230,7 +230,7 @@ final class PolicyCheck {
         if (policy.getTls().getMode() == Encryption.ENCRYPTION_UNSPECIFIED) {
             problems.add("tls.mode", "is missing (expected: permissive or mutual)");
         }
-        most("tls.names", policy.getTls().getNamesCount(), Limits.TRAFFIC_TARGETS);
+        requireAtMost("tls.names", policy.getTls().getNamesCount(), Limits.TRAFFIC_TARGETS);
         Set<String> names = new HashSet<>();
         for (int i = 0; i < policy.getTls().getNamesCount(); i++) {
             String path = "tls.names[" + i + "]";
@@ -242,11 +242,11 @@ final class PolicyCheck {
                                 + " (expected: a name in a certificate, such as payments.example.com or"
                                 + " spiffe://example.com/payments)");
             }
-            once(path, name, names);
+            requireUnique(path, name, names);
         }
     }
 
-    private void once(String path, String name, Set<String> seen) {
+    private void requireUnique(String path, String name, Set<String> seen) {
         if (!seen.add(name)) {
             problems.add(path, PrintableText.of(name) + " appears twice (expected: once)");
         }
@@ -258,11 +258,11 @@ final class PolicyCheck {
         }
     }
 
-    private void most(String path, int actual, int most) {
-        between(path, actual, 0, most);
+    private void requireAtMost(String path, int actual, int requireAtMost) {
+        between(path, actual, 0, requireAtMost);
     }
 
-    private boolean between(String path, long actual, long least, long most) {
-        return rules.between(path, actual, least, most);
+    private boolean between(String path, long actual, long least, long requireAtMost) {
+        return rules.between(path, actual, least, requireAtMost);
     }
 }

@@ -11,18 +11,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Finds routes that are unreachable because an earlier route matches all their calls. */
-final class Unreachable {
+final class UnreachableRoutes {
     private record Earlier(
             int route, TrafficMatch match, @Nullable Pattern regex) {}
 
     private final List<Earlier> earlier = new ArrayList<>();
 
-    private Unreachable() {}
+    private UnreachableRoutes() {}
 
-    static void find(TrafficPolicy policy, Problems problems) {
-        Unreachable routes = new Unreachable();
+    static void find(TrafficPolicy policy, PolicyProblems problems) {
+        UnreachableRoutes routes = new UnreachableRoutes();
         for (int i = 0; i < policy.getRoutesCount(); i++) {
-            List<TrafficMatch> matches = MatchCheck.of(policy.getRoutes(i));
+            List<TrafficMatch> matches = MatchValidator.of(policy.getRoutes(i));
             int by = -1;
             for (TrafficMatch match : matches) {
                 by = routes.coveredBy(match);

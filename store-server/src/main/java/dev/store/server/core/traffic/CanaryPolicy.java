@@ -9,4 +9,4 @@ import dev.store.server.core.canary.CanaryRule;
  * @param rule selects those callers
  * @param ruleBytes the stored size of the rule
  */
-public record GrayPolicy(TrafficVersion version, CanaryRule rule, int ruleBytes) {}
+public record CanaryPolicy(TrafficVersion version, CanaryRule rule, int ruleBytes) {}

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Collects the validation errors of a policy, each with its position. */
-final class Problems {
+final class PolicyProblems {
     /** The most errors that a message lists. */
-    private static final int SHOWN = 5;
+    private static final int MAX_LISTED = 5;
 
     private record Problem(String path, String reason) {}
 
@@ -24,7 +24,7 @@ final class Problems {
      * @param reason the value, followed by the expectation in parentheses
      */
     void add(String path, String reason) {
-        if (found.size() < SHOWN) {
+        if (found.size() < MAX_LISTED) {
             found.add(new Problem(path, reason));
         } else {
             more++;
@@ -36,7 +36,7 @@ final class Problems {
     }
 
     /** Throws {@code SCHEMA_VIOLATED} if any error was collected. */
-    void refuse(String service) {
+    void throwIfAny(String service) {
         if (found.isEmpty()) {
             return;
         }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Validates the match conditions of routes. */
-final class MatchCheck {
+final class MatchValidator {
     /** Names of headers: tokens of RFC 9110, section 5.6.2. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}");
 
@@ -21,10 +21,10 @@ final class MatchCheck {
     private static final Pattern AUTHORITY =
             Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])(:[0-9]{1,5})?");
 
-    private final Problems problems;
+    private final PolicyProblems problems;
     private int conditions;
 
-    MatchCheck(Problems problems) {
+    MatchValidator(PolicyProblems problems) {
         this.problems = problems;
     }
 

@@ -17,15 +17,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Validates the timeouts, retries, rate limits, faults and header changes of a policy. */
-final class RulesCheck {
+final class RulesValidator {
     private static final long DAY_MS = 86_400_000;
     private static final Pattern HTTP_STATUS = Pattern.compile("[45][0-9][0-9]|[45]xx");
     /** The retry conditions other than HTTP status codes. */
     private static final Set<String> CONDITIONS = retryConditions();
 
-    private final Problems problems;
+    private final PolicyProblems problems;
 
-    RulesCheck(Problems problems) {
+    RulesValidator(PolicyProblems problems) {
         this.problems = problems;
     }
 
@@ -107,7 +107,7 @@ final class RulesCheck {
 
     /** Rejects changes to the host header. One such change would make a proxy reject the routes of all services. */
     private void header(String path, String name) {
-        new MatchCheck(problems).headerName(path, name);
+        new MatchValidator(problems).headerName(path, name);
         if (name.equalsIgnoreCase("host")) {
             problems.add(path, PrintableText.of(name) + " (expected: another header; rewrite.host changes the host)");
         }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads traffic policies from the configuration entries that hold them. */
-public final class PolicyRule {
+public final class PolicyParser {
     /** The configuration group of traffic policies. Each entry is named after its service. */
     public static final String GROUP = "store.traffic";
 
@@ -35,7 +35,7 @@ public final class PolicyRule {
     /**
      * @param trees parses the content of entries
      */
-    public PolicyRule(ContentTrees trees) {
+    public PolicyParser(ContentTrees trees) {
         this.trees = trees;
     }
 
@@ -62,15 +62,15 @@ public final class PolicyRule {
      */
     public TrafficPolicy readDraft(String service, ConfigType type, ByteString content, Consumer<String> notes) {
         TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), true, notes);
-        Problems problems = new Problems();
+        PolicyProblems problems = new PolicyProblems();
         PublicationCheck.run(policy, problems);
-        problems.refuse(service);
+        problems.throwIfAny(service);
         return policy;
     }
 
     private static TrafficPolicy read(
             String service, @Nullable JsonNode tree, boolean asWritten, Consumer<String> notes) {
-        Problems problems = new Problems();
+        PolicyProblems problems = new PolicyProblems();
         PolicyReader reader = new PolicyReader(problems, asWritten);
         TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
         if (tree == null) {
@@ -80,12 +80,12 @@ public final class PolicyRule {
             if (!policy.getService().isEmpty() && !policy.getService().equals(service)) {
                 problems.add("service", policy.getService() + " (expected: " + service + ", the name of its entry)");
             }
-            policy = inOneSpelling(policy.toBuilder().setService(service));
+            policy = normalize(policy.toBuilder().setService(service));
             if (problems.isEmpty()) {
-                new PolicyCheck(policy, problems).run();
+                new PolicyValidator(policy, problems).run();
             }
         }
-        problems.refuse(service);
+        problems.throwIfAny(service);
         reader.zeros().stream()
                 .filter(ZERO_IS_DEFAULT.asPredicate())
                 .forEach(position -> notes.accept(position + ": 0 selects the default, as if the field were absent"));
@@ -105,13 +105,13 @@ public final class PolicyRule {
         return policy.build();
     }
 
-    private static TrafficPolicy inOneSpelling(TrafficPolicy.Builder policy) {
+    private static TrafficPolicy normalize(TrafficPolicy.Builder policy) {
         if (policy.hasRules()) {
-            inOneSpelling(policy.getRulesBuilder());
+            normalize(policy.getRulesBuilder());
         }
         for (TrafficRoute.Builder route : policy.getRoutesBuilderList()) {
             if (route.hasRules()) {
-                inOneSpelling(route.getRulesBuilder());
+                normalize(route.getRulesBuilder());
             }
             route.getMatchesBuilderList().forEach(match -> {
                 for (int i = 0; i < match.getMethodsCount(); i++) {
@@ -122,7 +122,7 @@ public final class PolicyRule {
         return policy.build();
     }
 
-    private static void inOneSpelling(TrafficRules.Builder rules) {
+    private static void normalize(TrafficRules.Builder rules) {
         if (rules.hasRetry()) {
             TrafficRetry.Builder retry = rules.getRetryBuilder();
             for (int i = 0; i < retry.getOnCount(); i++) {
