@@ -25,7 +25,7 @@ public final class WatchBinding<Q extends Message> {
     private final String via;
     private final MethodPermission<? super Q> rule;
     private final Factory<Q> factory;
-    private final WriteAhead writeAhead = new WriteAhead();
+    private final WriteWindows writeAhead = new WriteWindows();
     private final Set<WatchPump<Q>> streams = ConcurrentHashMap.newKeySet();
 
     /** Creates the stream of a call. */

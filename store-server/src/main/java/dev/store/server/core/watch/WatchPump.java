@@ -27,7 +27,7 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
     private final Consumer<? super WatchPump<Q>> whenEnded;
     private final Queue<OpenWatch> readable = new ConcurrentLinkedQueue<>();
     /** Accessed only by the pump. */
-    private final ArrayDeque<WatchFrame> answers = new ArrayDeque<>();
+    private final ArrayDeque<WatchFrame> responses = new ArrayDeque<>();
 
     /** The only watch that may write at present, if any. Accessed only by the pump. */
     private @Nullable OpenWatch reserved;
@@ -53,8 +53,8 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
     protected abstract void closeWatches();
 
     /** Queues the response to a request. It is written before any further watch output. */
-    protected final void answer(WatchFrame frame) {
-        answers.add(frame);
+    protected final void respond(WatchFrame frame) {
+        responses.add(frame);
     }
 
     /** Queues a watch that may have output. Any thread may call this. */
@@ -76,7 +76,7 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
     protected final void release() {
         closeWatches();
         readable.clear();
-        answers.clear();
+        responses.clear();
         whenEnded.accept(this);
     }
 
@@ -96,10 +96,10 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
                 }
                 return;
             }
-            WatchFrame answer = answers.poll();
-            if (answer != null) {
-                call().onNext(answer);
-                if (answers.isEmpty()) {
+            WatchFrame response = responses.poll();
+            if (response != null) {
+                call().onNext(response);
+                if (responses.isEmpty()) {
                     call().request(1);
                     takeRequests();
                 }
@@ -130,13 +130,13 @@ public abstract class WatchPump<Q> extends RequestStream<Q, WatchFrame> {
     }
 
     private void takeRequests() {
-        while (answers.isEmpty()) {
+        while (responses.isEmpty()) {
             @Nullable Q request = nextRequest();
             if (request == null) {
                 return;
             }
             handle(request);
-            if (answers.isEmpty()) {
+            if (responses.isEmpty()) {
                 call().request(1);
             }
         }

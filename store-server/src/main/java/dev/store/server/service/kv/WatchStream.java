@@ -96,7 +96,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
             limits.check(watches.size(), hub.size());
             Caller asking = caller.in(create.getNamespace());
             WatchSpec spec = WatchRequests.parse(asking.namespace(), create);
-            limits.demand(asking, create.getKeys());
+            limits.requireReadable(asking, create.getKeys());
             return new Admitted(asking.namespace(), spec, limits.perNamespace().apply(asking.namespace()));
         } catch (StoreException e) {
             endedWatch(id, e.code(), String.valueOf(e.getMessage()));
@@ -128,7 +128,7 @@ final class WatchStream extends WatchPump<WatchRequest> {
     }
 
     private void endedWatch(long id, ErrorCode code, String message) {
-        answer(WatchFrame.of(WatchResponse.newBuilder()
+        respond(WatchFrame.of(WatchResponse.newBuilder()
                 .setWatchId(id)
                 .setCanceled(WatchCanceled.newBuilder().setReason(code.name()).setMessage(message))
                 .build()));

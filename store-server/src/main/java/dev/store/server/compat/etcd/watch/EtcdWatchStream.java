@@ -203,7 +203,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         long id = create.getWatchId();
         try {
             context.limits.check(watches.size(), context.hub.size());
-            context.limits.demand(caller, KeySelection.of(create.getKey(), create.getRangeEnd()));
+            context.limits.requireReadable(caller, KeySelection.of(create.getKey(), create.getRangeEnd()));
             WatchSpec spec = EtcdWatchTranslator.of(create);
             if (id != 0 && watches.containsKey(id)) {
                 throw EtcdErrors.plain("mvcc: duplicate watch ID provided on the WatchStream");
@@ -256,7 +256,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
 
     /** As in etcd, a rejected watch gets one response with both {@code created} and {@code canceled} set. */
     private void reject(String reason) {
-        answer(frame(response(StreamProgress.NO_WATCH, context.replica.info().revision())
+        respond(frame(response(StreamProgress.NO_WATCH, context.replica.info().revision())
                 .setCreated(true)
                 .setCanceled(true)
                 .setCancelReason(reason)));
@@ -265,8 +265,8 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     /** Ignores an unknown id, because the client may not know yet that the watch was cancelled. */
     private void cancelWatch(long id) {
         if (removeWatch(id)) {
-            answer(frame(response(id, context.replica.info().revision()).setCanceled(true)));
-            sendProgress(this::answer);
+            respond(frame(response(id, context.replica.info().revision()).setCanceled(true)));
+            sendProgress(this::respond);
         }
     }
 
@@ -295,7 +295,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         for (long id : progress.request(current)) {
             Objects.requireNonNull(watches.get(id)).open.requestProgress();
         }
-        sendProgress(this::answer);
+        sendProgress(this::respond);
     }
 
     /**

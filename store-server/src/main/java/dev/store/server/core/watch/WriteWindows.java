@@ -9,24 +9,24 @@ import java.util.concurrent.atomic.AtomicInteger;
  * response. The first streams therefore get a larger window. A client that does not read keeps its whole window in
  * direct memory, so later streams get gRPC's default.
  */
-final class WriteAhead {
+final class WriteWindows {
     /** gRPC's default ({@code AbstractStream.TransportState.DEFAULT_ONREADY_THRESHOLD}). */
-    static final int LEAST_BYTES = 32 << 10;
+    static final int DEFAULT_BYTES = 32 << 10;
 
-    static final int SHARE_BYTES = 256 << 10;
-    static final int SHARES = 64;
+    static final int LARGE_BYTES = 256 << 10;
+    static final int MAX_LARGE_WINDOWS = 64;
 
     private final AtomicInteger taken = new AtomicInteger();
 
     /** Returns the window for a new stream, which must give it back when it closes. */
     int take() {
-        int before = taken.getAndUpdate(now -> Math.min(now + 1, SHARES));
-        return before < SHARES ? SHARE_BYTES : LEAST_BYTES;
+        int before = taken.getAndUpdate(now -> Math.min(now + 1, MAX_LARGE_WINDOWS));
+        return before < MAX_LARGE_WINDOWS ? LARGE_BYTES : DEFAULT_BYTES;
     }
 
     /** Releases the window of a closed stream. */
     void giveBack(int bytes) {
-        if (bytes == SHARE_BYTES) {
+        if (bytes == LARGE_BYTES) {
             taken.decrementAndGet();
         }
     }

@@ -1,0 +1,25 @@
+package dev.store.server.core.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the allocation of write windows to watch streams. */
+class WriteWindowsTest {
+    private final WriteWindows writeAhead = new WriteWindows();
+
+    @Test
+    void laterStreamsGetTheDefaultWindowUntilAnEarlierOneCloses() {
+        assertThat(IntStream.range(0, WriteWindows.MAX_LARGE_WINDOWS).map(i -> writeAhead.take()))
+                .containsOnly(WriteWindows.LARGE_BYTES);
+        assertThat(writeAhead.take()).isEqualTo(WriteWindows.DEFAULT_BYTES);
+        writeAhead.giveBack(WriteWindows.DEFAULT_BYTES);
+        assertThat(writeAhead.take()).isEqualTo(WriteWindows.DEFAULT_BYTES);
+
+        writeAhead.giveBack(WriteWindows.LARGE_BYTES);
+
+        assertThat(writeAhead.take()).isEqualTo(WriteWindows.LARGE_BYTES);
+        assertThat(writeAhead.take()).isEqualTo(WriteWindows.DEFAULT_BYTES);
+    }
+}
