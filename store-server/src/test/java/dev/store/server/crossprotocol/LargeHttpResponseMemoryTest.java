@@ -1,4 +1,4 @@
-package dev.store.server.interfaces;
+package dev.store.server.crossprotocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,11 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the large responses of each HTTP interface count against the response memory budget. */
 @Timeout(120)
-class LargeAnswersOverHttpTest {
+class LargeHttpResponseMemoryTest {
     private static final ResponseMemory MEMORY = ResponseMemory.ofProcess();
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
 
@@ -45,7 +45,7 @@ class LargeAnswersOverHttpTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         HttpCalls http = new HttpCalls(cluster.node(0).clientEndpoint());
         for (int i = 0; i < 16; i++) {
             http.send("PUT", "/v1/kv/large/" + i, "v".repeat(500_000));
@@ -78,7 +78,7 @@ class LargeAnswersOverHttpTest {
     @CsvSource(
             delimiter = '|',
             value = {"GET /v1/kv/large/?recurse | ''", "POST /v3/kv/range | {\"key\":\"bA==\",\"range_end\":\"bQ==\"}"})
-    void anAnswerCountsUntilItsCallerHasReadItOrGone(String request, String body) throws IOException {
+    void aResponseCountsUntilItsClientHasReadItOrDisconnected(String request, String body) throws IOException {
         try (Socket socket = new Socket()) {
             socket.setReceiveBufferSize(4_096);
             socket.connect(new InetSocketAddress(
@@ -107,7 +107,7 @@ class LargeAnswersOverHttpTest {
                 "/spring/shop/default",
                 "/sd/prometheus"
             })
-    void whileTheMemoryIsUsedUpLargeAnswersWaitAndSmallOnesDoNot(String path) {
+    void largeResponsesWaitForMemoryAndSmallOnesDoNot(String path) {
         int whole = get(path).join().body().length();
         ResponseMemory.Reservation all = MEMORY.hold(Math.toIntExact(MEMORY.maxBytes()), () -> {});
         List<CompletableFuture<HttpResponse<String>>> waiting;
@@ -121,9 +121,9 @@ class LargeAnswersOverHttpTest {
             MEMORY.release(all);
         }
 
-        for (CompletableFuture<HttpResponse<String>> answer : waiting) {
-            assertThat(answer.join().statusCode()).as(answer.join()::body).isEqualTo(200);
-            assertThat(answer.join().body().length()).isEqualTo(whole);
+        for (CompletableFuture<HttpResponse<String>> response : waiting) {
+            assertThat(response.join().statusCode()).as(response.join()::body).isEqualTo(200);
+            assertThat(response.join().body().length()).isEqualTo(whole);
         }
     }
 }

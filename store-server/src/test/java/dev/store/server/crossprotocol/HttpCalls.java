@@ -1,4 +1,4 @@
-package dev.store.server.interfaces;
+package dev.store.server.crossprotocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -25,17 +25,17 @@ final class HttpCalls {
 
     /** Gets a JSON document; a missing node if the resource does not exist. */
     JsonNode get(String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = answer("GET", path, "");
+        HttpResponse<String> response = response("GET", path, "");
         return response.statusCode() == 404
                 ? MissingNode.getInstance()
                 : JSON.readTree(checked(path, response).body());
     }
 
     void send(String method, String path, String body) throws IOException, InterruptedException {
-        var unused = checked(path, answer(method, path, body));
+        var unused = checked(path, response(method, path, body));
     }
 
-    private HttpResponse<String> answer(String method, String path, String body)
+    private HttpResponse<String> response(String method, String path, String body)
             throws IOException, InterruptedException {
         return client.send(
                 HttpRequest.newBuilder(URI.create(url + path))

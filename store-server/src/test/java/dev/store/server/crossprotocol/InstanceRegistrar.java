@@ -1,7 +1,7 @@
-package dev.store.server.interfaces;
+package dev.store.server.crossprotocol;
 
 /** Registers instances through one interface. */
-interface Registrar {
+interface InstanceRegistrar {
     /** Registers the only instance of a service, as healthy. */
     void register(String service) throws Exception;
 

@@ -1,4 +1,4 @@
-package dev.store.server.interfaces;
+package dev.store.server.crossprotocol;
 
 import dev.store.api.v1.Check;
 import dev.store.api.v1.DeregisterRequest;
@@ -43,11 +43,11 @@ import org.xbill.DNS.Type;
  * Tests that all interfaces share one registry: an instance registers, fails, recovers and deregisters in all of them.
  */
 @Timeout(60)
-class InterfacesTest {
+class SharedRegistryTest {
     private static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static int dns;
     private static TestCluster cluster;
@@ -55,7 +55,7 @@ class InterfacesTest {
     @BeforeAll
     static void start() throws IOException {
         dns = TestCluster.freePort();
-        cluster = TestCluster.start(folder, 1, Map.of("dns.listen", "127.0.0.1:" + dns));
+        cluster = TestCluster.start(directory, 1, Map.of("dns.listen", "127.0.0.1:" + dns));
     }
 
     @AfterAll
@@ -67,9 +67,9 @@ class InterfacesTest {
         return cluster.node(0);
     }
 
-    private static Map<String, Finder> finders() {
+    private static Map<String, ServiceFinder> finders() {
         HttpCalls http = new HttpCalls(node().clientEndpoint());
-        Map<String, Finder> finders = new LinkedHashMap<>();
+        Map<String, ServiceFinder> finders = new LinkedHashMap<>();
         finders.put(
                 "store.v1", service -> node()
                         .discovery()
@@ -86,8 +86,8 @@ class InterfacesTest {
                 .path("instance")
                 .findValuesAsText("status")
                 .contains("UP"));
-        finders.put("xDS", InterfacesTest::isSentByXds);
-        finders.put("DNS", InterfacesTest::isNamedByDns);
+        finders.put("xDS", SharedRegistryTest::isSentByXds);
+        finders.put("DNS", SharedRegistryTest::isNamedByDns);
         return finders;
     }
 
@@ -106,8 +106,8 @@ class InterfacesTest {
         StreamObserver<DiscoveryRequest> requests = AggregatedDiscoveryServiceGrpc.newStub(node().channel())
                 .streamAggregatedResources(new StreamObserver<>() {
                     @Override
-                    public void onNext(DiscoveryResponse answer) {
-                        first.complete(answer);
+                    public void onNext(DiscoveryResponse response) {
+                        first.complete(response);
                     }
 
                     @Override
@@ -123,13 +123,13 @@ class InterfacesTest {
                 .setTypeUrl(ENDPOINTS)
                 .addResourceNames(service)
                 .build());
-        DiscoveryResponse answer = first.get(20, TimeUnit.SECONDS);
+        DiscoveryResponse response = first.get(20, TimeUnit.SECONDS);
         requests.onCompleted();
-        return answer.getResources(0).unpack(ClusterLoadAssignment.class).getEndpointsList().stream()
+        return response.getResources(0).unpack(ClusterLoadAssignment.class).getEndpointsList().stream()
                 .anyMatch(place -> place.getLbEndpointsCount() > 0);
     }
 
-    private static final class ByStore implements Registrar {
+    private static final class ByStore implements InstanceRegistrar {
         private InstanceRef.Builder ref(String service) {
             return InstanceRef.newBuilder().setService(service).setNode("host").setId(service);
         }
@@ -178,7 +178,7 @@ class InterfacesTest {
         }
     }
 
-    private static final class ByConsul implements Registrar {
+    private static final class ByConsul implements InstanceRegistrar {
         private final HttpCalls http = new HttpCalls(node().clientEndpoint());
 
         @Override
@@ -206,7 +206,7 @@ class InterfacesTest {
         }
     }
 
-    private static final class ByEureka implements Registrar {
+    private static final class ByEureka implements InstanceRegistrar {
         private final HttpCalls http = new HttpCalls(node().clientEndpoint());
 
         private void report(String service, String status) throws Exception {
@@ -248,7 +248,7 @@ class InterfacesTest {
                 }));
     }
 
-    private static void comesAndGoes(String service, Registrar registrar) throws Exception {
+    private static void comesAndGoes(String service, InstanceRegistrar registrar) throws Exception {
         // Otherwise the protection threshold would keep the only instance of a service visible while it is unhealthy.
         var unused = node().discovery()
                 .setPolicy(SetPolicyRequest.newBuilder()

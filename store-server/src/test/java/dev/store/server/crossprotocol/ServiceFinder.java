@@ -1,8 +1,8 @@
-package dev.store.server.interfaces;
+package dev.store.server.crossprotocol;
 
 /** Looks up services through one interface. */
 @FunctionalInterface
-interface Finder {
+interface ServiceFinder {
     /** Whether the service has an instance that may be called. Each service has at most one instance. */
     boolean finds(String service) throws Exception;
 }

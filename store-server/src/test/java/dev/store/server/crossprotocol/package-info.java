@@ -1,5 +1,5 @@
 /** Tests that span several protocols, such as that an instance registered through one is visible through all others. */
 @NullMarked
-package dev.store.server.interfaces;
+package dev.store.server.crossprotocol;
 
 import org.jspecify.annotations.NullMarked;
