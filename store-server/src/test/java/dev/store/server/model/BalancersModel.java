@@ -32,7 +32,7 @@ final class BalancersModel implements Model {
     private static final int SERVICES = 10;
 
     @Override
-    public void play(World world, long seed) throws IOException {
+    public void play(ModelEnvironment world, long seed) throws IOException {
         Random random = new Random(seed);
         for (int i = 0; i < SERVICES; i++) {
             world.perhapsRestart(random, 2 * SERVICES);
@@ -48,10 +48,10 @@ final class BalancersModel implements Model {
                     .join();
         }
         shareByWeight(services, service, random);
-        avoidWhoHangs(services, service, random);
+        avoidUnresponsiveInstance(services, service, random);
     }
 
-    private static void choose(World world, String service, Random random, boolean alsoAlone) throws IOException {
+    private static void choose(ModelEnvironment world, String service, Random random, boolean alsoAlone) throws IOException {
         ServicesClient services = world.steady().services();
         String version = alsoAlone || random.nextInt(3) == 0 ? "1" : "";
         boolean nearFirst = random.nextInt(4) > 0;
@@ -78,18 +78,18 @@ final class BalancersModel implements Model {
         }
         Model.expect(named.equals(called), "a member resolves %s of %s instead of %s", named, service, called);
         BalancerOptions near = BalancerOptions.of(Balancing.ROUND_ROBIN).inZone("z1", "r1");
-        Path folder = world.folder("last-known");
-        try (ServiceBalancer balancer = services.lastKnown(folder).balancer(service, near)) {
+        Path directory = world.directory("last-known");
+        try (ServiceBalancer balancer = services.lastKnown(directory).balancer(service, near)) {
             Set<String> picked = picked(balancer);
             Model.expect(picked.equals(called), "a balancer calls %s of %s instead of %s", picked, service, called);
             if (alsoAlone) {
-                TestCluster.await("the cache file", () -> hasFile(folder));
+                TestCluster.await("the cache file", () -> hasFile(directory));
             }
         }
         if (alsoAlone) {
             try (StoreClient alone = world.cutOff();
                     ServiceBalancer balancer =
-                            alone.services().lastKnown(folder).balancer(service, near)) {
+                            alone.services().lastKnown(directory).balancer(service, near)) {
                 Set<String> picked = picked(balancer);
                 Model.expect(
                         picked.equals(called),
@@ -101,8 +101,8 @@ final class BalancersModel implements Model {
         }
     }
 
-    private static boolean hasFile(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static boolean hasFile(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.anyMatch(Files::isRegularFile);
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
@@ -193,7 +193,7 @@ final class BalancersModel implements Model {
     /**
      * Checks that an instance that never responds gets less than its share. The two others take a millisecond per call.
      */
-    private static void avoidWhoHangs(ServicesClient services, String service, Random random) {
+    private static void avoidUnresponsiveInstance(ServicesClient services, String service, Random random) {
         AtomicLong clock = new AtomicLong();
         String hangs = "" + random.nextInt(3);
         try (ServiceBalancer balancer = services.balancer(service, options(Balancing.PEAK_EWMA, random, clock::get))) {

@@ -18,7 +18,7 @@ final class BarriersModel implements Model {
     private static final int ROUNDS = 25;
 
     @Override
-    public void play(World world, long seed) {
+    public void play(ModelEnvironment world, long seed) {
         Random random = new Random(seed);
         List<LockClient> clients =
                 List.of(world.steady().locks(), world.shaken().locks());
@@ -40,7 +40,7 @@ final class BarriersModel implements Model {
             // The last parties arrive just as the first ones time out.
             CompletableFuture<Void> enters = barrier.enter(Duration.ofMillis(atMostMs + (party == 0 ? 0 : 200)));
             barriers.add(barrier);
-            entered.add(mayGiveUp ? Model.perhapsGivenUp(enters, random) : enters);
+            entered.add(mayGiveUp ? Model.maybeCancel(enters, random) : enters);
             if (party == 0) {
                 Model.pause(random, random.nextBoolean() ? 1 + atMostMs : 1 + atMostMs / 4);
             }
@@ -71,7 +71,7 @@ final class BarriersModel implements Model {
         List<CompletableFuture<Integer>> down = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             LockClient client = clients.get(i % clients.size());
-            waiting.add(Model.perhapsGivenUp(client.latch(name).await(), random));
+            waiting.add(Model.maybeCancel(client.latch(name).await(), random));
             Model.expect(
                     waiting.stream().noneMatch(wait -> wait.isDone() && !wait.isCompletedExceptionally()),
                     "%s is open after %d of %d",

@@ -33,14 +33,14 @@ final class ConfigurationModel implements Model {
     private static final List<String> INSTANCES = List.of("i-0", "i-1", "i-2");
 
     /** A subscribing instance, with the versions that it has received. */
-    private static final class Follower {
+    private static final class Subscriber {
         private final String instance;
         private final Map<String, EntryModel> models;
         private final Map<String, List<Long>> told = new ConcurrentHashMap<>();
         private final Map<String, ConfigVersion> seen = new ConcurrentHashMap<>();
         private final Random failures;
 
-        Follower(String instance, Map<String, EntryModel> models, long seed) {
+        Subscriber(String instance, Map<String, EntryModel> models, long seed) {
             this.instance = instance;
             this.models = models;
             this.failures = new Random(seed + instance.hashCode());
@@ -72,7 +72,7 @@ final class ConfigurationModel implements Model {
         void check() {
             models.forEach((name, model) -> {
                 List<Long> numbers = told.getOrDefault(name, List.of());
-                List<Long> meant = model.meantFor(instance);
+                List<Long> meant = model.targetVersions(instance);
                 int at = 0;
                 for (long number : numbers) {
                     int found = meant.subList(at, meant.size()).indexOf(number);
@@ -86,18 +86,18 @@ final class ConfigurationModel implements Model {
                     at += found + 1;
                 }
                 Model.expect(
-                        numbers.containsAll(model.inForce()),
+                        numbers.containsAll(model.activeVersions()),
                         "%s received %s of %s, but the active versions were %s",
                         instance,
                         numbers,
                         name,
-                        model.inForce());
+                        model.activeVersions());
             });
         }
     }
 
     @Override
-    public void play(World world, long seed) {
+    public void play(ModelEnvironment world, long seed) {
         String group = "configuration" + seed;
         Random random = new Random(seed);
         Map<String, EntryModel> models = new TreeMap<>();
@@ -105,13 +105,13 @@ final class ConfigurationModel implements Model {
             models.put(name, new EntryModel(INSTANCES));
         }
         List<String> names = List.copyOf(models.keySet());
-        List<Follower> followers = INSTANCES.stream()
-                .map(instance -> new Follower(instance, models, seed))
+        List<Subscriber> followers = INSTANCES.stream()
+                .map(instance -> new Subscriber(instance, models, seed))
                 .toList();
         StoreClient application = world.shaken();
         List<ConfigSubscriber> open = new ArrayList<>();
         try {
-            for (Follower follower : followers) {
+            for (Subscriber follower : followers) {
                 open.add(application
                         .config()
                         .follow()
@@ -131,7 +131,7 @@ final class ConfigurationModel implements Model {
                 step(operator, group + "/" + name, model, random);
                 read(operator, group + "/" + name, model, random);
             }
-            for (Follower follower : followers) {
+            for (Subscriber follower : followers) {
                 TestCluster.await(follower.instance + " has its target version", follower::isUpToDate);
                 follower.check();
             }
@@ -184,7 +184,7 @@ final class ConfigurationModel implements Model {
                 same(
                         model.isGray() ? null : ErrorCode.GRAY_NOT_FOUND,
                         () -> promoted ? config.promoteGray(entry) : config.abortGray(entry),
-                        () -> model.endGray(promoted));
+                        () -> model.finishCanary(promoted));
             }
         }
     }
@@ -212,7 +212,7 @@ final class ConfigurationModel implements Model {
         Object seen = outcome(config.seenBy(entry, Identity.of(instance)).thenApply(ConfigVersion::text));
         Model.expect(seen.equals(meant), "%s sees \"%s\" of %s instead of \"%s\"", instance, seen, entry, meant);
         // The default diff is against the previously active version. Aborted versions are skipped.
-        List<Long> inForce = model.inForce();
+        List<Long> inForce = model.activeVersions();
         Object diff = outcome(config.diff(entry, 0, 0));
         Model.expect(
                 inForce.isEmpty() == (diff instanceof ErrorCode),

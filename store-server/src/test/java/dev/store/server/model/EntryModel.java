@@ -17,7 +17,7 @@ final class EntryModel {
     private final TreeMap<Long, @Nullable String> texts = new TreeMap<>();
 
     private final Map<String, List<Long>> meant = new HashMap<>();
-    private final List<Long> inForce = new ArrayList<>();
+    private final List<Long> activeVersions = new ArrayList<>();
     private long newest;
     private long gray;
     private String chosen = "";
@@ -51,13 +51,13 @@ final class EntryModel {
     }
 
     /** Every version that ever targeted an instance, in order; 0 where the entry did not exist. */
-    List<Long> meantFor(String instance) {
+    List<Long> targetVersions(String instance) {
         return meant.getOrDefault(instance, List.of());
     }
 
     /** The versions that were the newest at some time. */
-    List<Long> inForce() {
-        return inForce;
+    List<Long> activeVersions() {
+        return activeVersions;
     }
 
     /** Why a write to the newest version is rejected; null if it is accepted. */
@@ -73,7 +73,7 @@ final class EntryModel {
     long publish(@Nullable String text) {
         if (text == null || !text.equals(texts.get(newest))) {
             newest = add(text);
-            inForce.add(newest);
+            activeVersions.add(newest);
             changed();
         }
         return newest;
@@ -97,11 +97,11 @@ final class EntryModel {
     }
 
     /** Promotes or aborts the canary release, and returns its version. */
-    long endGray(boolean promoted) {
+    long finishCanary(boolean promoted) {
         long ended = gray;
         if (promoted) {
             newest = gray;
-            inForce.add(newest);
+            activeVersions.add(newest);
         }
         gray = 0;
         changed();

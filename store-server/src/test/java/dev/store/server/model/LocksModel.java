@@ -105,7 +105,7 @@ final class LocksModel implements Model {
     }
 
     @Override
-    public void play(World world, long seed) {
+    public void play(ModelEnvironment world, long seed) {
         String name = "lock" + seed;
         Held held = new Held();
         List<CompletableFuture<Void>> all = new ArrayList<>();
@@ -113,16 +113,16 @@ final class LocksModel implements Model {
             Random random = new Random(seed * THREADS + thread);
             LockClient mine = (thread % 2 == 0 ? world.steady() : world.shaken()).locks();
             String owner = "owner" + thread;
-            all.add(Model.beside(() -> {
+            all.add(Model.inBackground(() -> {
                 for (int step = 0; step < STEPS; step++) {
                     use(mine, name, owner, held, random);
                 }
             }));
         }
-        all.add(Model.beside(() -> closeWhileWaiting(world, name, new Random(seed))));
-        world.shakeUntil(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)), new Random(seed));
+        all.add(Model.inBackground(() -> closeWhileWaiting(world, name, new Random(seed))));
+        world.injectFaultsUntil(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)), new Random(seed));
         Model.expect(held.broken.isEmpty(), "%s", held.broken);
-        awaitNobody(world, name);
+        awaitEmpty(world, name);
         giveUpAtTheGrant(world, "own" + seed + "-", new Random(seed));
     }
 
@@ -132,12 +132,12 @@ final class LocksModel implements Model {
         HeldLock lock =
                 switch (random.nextInt(5)) {
                     case 0 ->
-                        got(Model.perhapsGivenUp(mine.tryLock(spec), random), held)
+                        got(Model.maybeCancel(mine.tryLock(spec), random), held)
                                 .flatMap(found -> found)
                                 .orElse(null);
                     case 1 -> askedTwice(mine, spec.owner(owner), held, random);
                     default ->
-                        got(Model.perhapsGivenUp(mine.lock(spec), random), held).orElse(null);
+                        got(Model.maybeCancel(mine.lock(spec), random), held).orElse(null);
                 };
         if (lock == null) {
             return;
@@ -160,7 +160,7 @@ final class LocksModel implements Model {
     }
 
     /** Closes clients while they wait or just after a grant. Their leases must release everything. */
-    private void closeWhileWaiting(World world, String name, Random random) {
+    private void closeWhileWaiting(ModelEnvironment world, String name, Random random) {
         for (int i = 0; i < 3; i++) {
             try (StoreClient process = world.another()) {
                 LockSpec spec = kinds.iterator().next().of(name).ttl(Duration.ofSeconds(2));
@@ -187,13 +187,13 @@ final class LocksModel implements Model {
             return Optional.of(asked.join());
         } catch (CompletionException | CancellationException e) {
             Throwable cause = GrpcErrors.unwrap(e);
-            held.hold(isNoAnswer(cause), "the request failed with " + cause);
+            held.hold(isAbandoned(cause), "the request failed with " + cause);
             return Optional.empty();
         }
     }
 
     /** Whether the call was cancelled, timed out, or could not reach a member in time. */
-    private static boolean isNoAnswer(Throwable cause) {
+    private static boolean isAbandoned(Throwable cause) {
         ErrorCode code = GrpcErrors.fromGrpc(cause).code();
         return cause instanceof CancellationException
                 || cause instanceof TimeoutException
@@ -203,7 +203,7 @@ final class LocksModel implements Model {
     }
 
     /** Cancels a request just as it is granted. The lock is uncontended, so the time of the grant is predictable. */
-    private void giveUpAtTheGrant(World world, String names, Random random) {
+    private void giveUpAtTheGrant(ModelEnvironment world, String names, Random random) {
         LockClient mine = world.steady().locks();
         Kind kind = kinds.iterator().next();
         long grantNanos = 5_000_000;
@@ -220,11 +220,11 @@ final class LocksModel implements Model {
             }
         }
         for (int name = 0; name < NAMES; name++) {
-            awaitNobody(world, names + name);
+            awaitEmpty(world, names + name);
         }
     }
 
-    private static void awaitNobody(World world, String name) {
+    private static void awaitEmpty(ModelEnvironment world, String name) {
         LockClient locks = world.steady().locks();
         try {
             TestCluster.await("no holder or waiter of " + name, () -> {

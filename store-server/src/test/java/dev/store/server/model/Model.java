@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 interface Model {
     /** Runs the workload for one seed. An {@link AssertionError} names the violated guarantee. */
-    void play(World world, long seed) throws Exception;
+    void play(ModelEnvironment world, long seed) throws Exception;
 
     /** Fails unless a guarantee holds. */
     @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
@@ -26,7 +26,7 @@ interface Model {
     }
 
     /** Abandons a wait at random, in one of several ways, possibly just as it completes. */
-    static <T> CompletableFuture<T> perhapsGivenUp(CompletableFuture<T> asked, Random random) {
+    static <T> CompletableFuture<T> maybeCancel(CompletableFuture<T> asked, Random random) {
         switch (random.nextInt(4)) {
             case 0 -> {
                 pause(random, 30);
@@ -43,7 +43,7 @@ interface Model {
     }
 
     /** Runs a task on a new thread. */
-    static CompletableFuture<Void> beside(Runnable task) {
+    static CompletableFuture<Void> inBackground(Runnable task) {
         return CompletableFuture.runAsync(task, run -> new Thread(run, "model").start());
     }
 }

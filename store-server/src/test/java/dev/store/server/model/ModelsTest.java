@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(Seeds.class)
 class ModelsTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
-    private static World world;
+    private static ModelEnvironment world;
 
     @BeforeAll
     static void start() throws IOException {
-        world = new World(folder, false);
+        world = new ModelEnvironment(directory, false);
     }
 
     @AfterAll
@@ -32,7 +32,7 @@ class ModelsTest {
 
     @ParameterizedTest
     @EnumSource(ModelKind.class)
-    void aFaceKeepsWhatItsModelPromises(ModelKind face) throws Exception {
-        face.model().play(world, Seeds.orElse(1));
+    void aFeatureMatchesItsModel(ModelKind kind) throws Exception {
+        kind.model().play(world, Seeds.orElse(1));
     }
 }

@@ -20,13 +20,13 @@ final class Play {
     private static final int FRAMES = 12;
     private static final int NO_SERVER = 3;
 
-    private final Path folder;
+    private final Path directory;
     private final long first;
     private final long seconds;
     private boolean broken;
 
-    private Play(Path folder, long first, long seconds) {
-        this.folder = folder;
+    private Play(Path directory, long first, long seconds) {
+        this.directory = directory;
         this.first = first;
         this.seconds = seconds;
     }
@@ -39,57 +39,57 @@ final class Play {
     public static void main(String[] args) throws IOException {
         Pattern only = Pattern.compile(args[0]);
         Play play = new Play(Path.of(args[3]), Long.parseLong(args[1]), Long.parseLong(args[2]));
-        List<ModelKind> faces = List.of(ModelKind.values()).stream()
-                .filter(face -> only.matcher(name(face)).matches())
+        List<ModelKind> modules = List.of(ModelKind.values()).stream()
+                .filter(kind -> only.matcher(name(kind)).matches())
                 .toList();
-        for (ModelKind face : faces) {
-            play.play(face);
+        for (ModelKind kind : modules) {
+            play.play(kind);
         }
-        System.exit(faces.isEmpty() ? 2 : play.broken ? 1 : 0);
+        System.exit(modules.isEmpty() ? 2 : play.broken ? 1 : 0);
     }
 
-    private static String name(ModelKind face) {
-        return face.name().toLowerCase(Locale.ROOT);
+    private static String name(ModelKind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    private void play(ModelKind face) throws IOException {
-        Path next = folder.resolve(name(face) + ".next");
+    private void play(ModelKind kind) throws IOException {
+        Path next = directory.resolve(name(kind) + ".next");
         long begin = first >= 0
                 ? first
                 : Files.exists(next) ? Long.parseLong(Files.readString(next).strip()) : 1;
         long seed = begin;
         long end = System.nanoTime() + seconds * 1_000_000_000L;
-        try (World world = world(face)) {
+        try (ModelEnvironment world = world(kind)) {
             do {
-                playOnce(face, world, seed);
+                playOnce(kind, world, seed);
                 seed++;
                 Files.writeString(next, seed + "\n");
             } while (System.nanoTime() - end < 0);
-            System.out.println(name(face) + ": seeds " + begin + " to " + (seed - 1) + " passed");
+            System.out.println(name(kind) + ": seeds " + begin + " to " + (seed - 1) + " passed");
         } catch (Exception | AssertionError e) {
             broken = true;
             System.out.println(
-                    name(face) + ": BROKEN by seed " + seed + ", after " + (seed - begin) + " others: " + text(e));
+                    name(kind) + ": BROKEN by seed " + seed + ", after " + (seed - begin) + " others: " + text(e));
             // The next run continues after the failing seed.
             Files.writeString(next, (seed + 1) + "\n");
         }
     }
 
-    private static void playOnce(ModelKind face, World world, long seed) throws Exception {
+    private static void playOnce(ModelKind kind, ModelEnvironment world, long seed) throws Exception {
         try {
-            face.model().play(world, seed);
+            kind.model().play(world, seed);
         } catch (CompletionException e) {
             ErrorCode code = GrpcErrors.fromGrpc(e).code();
             if (!code.retryable() && code != ErrorCode.DEADLINE_EXCEEDED) {
                 throw e;
             }
-            System.out.println(name(face) + ": seed " + seed + " is inconclusive, because the server timed out: " + e);
+            System.out.println(name(kind) + ": seed " + seed + " is inconclusive, because the server timed out: " + e);
         }
     }
 
-    private World world(ModelKind face) {
+    private ModelEnvironment world(ModelKind kind) {
         try {
-            return new World(Files.createTempDirectory(folder, name(face)), true);
+            return new ModelEnvironment(Files.createTempDirectory(directory, name(kind)), true);
         } catch (IOException | RuntimeException | Error e) {
             e.printStackTrace();
             System.exit(NO_SERVER);

@@ -28,7 +28,7 @@ final class RegistryModel implements Model {
 
     /** An application, with the instance state that the cluster has acknowledged to it. */
     private static final class Application implements AutoCloseable {
-        private final World world;
+        private final ModelEnvironment world;
         private final String service;
         private final String id;
         private final Random random;
@@ -39,7 +39,7 @@ final class RegistryModel implements Model {
         private boolean draining;
         private Health health = Health.CRITICAL;
 
-        Application(World world, String service, int number, long seed) {
+        Application(ModelEnvironment world, String service, int number, long seed) {
             this.world = world;
             this.service = service;
             this.id = "" + number;
@@ -94,7 +94,7 @@ final class RegistryModel implements Model {
                         health = Health.CRITICAL;
                     }
                 }
-                case 7 -> startAnew(present);
+                case 7 -> restart(present);
                 default -> {
                     Health next = random.nextBoolean() ? Health.PASSING : Health.WARNING;
                     present.report("ready", next, "").join();
@@ -120,7 +120,7 @@ final class RegistryModel implements Model {
         }
 
         /** Replaces the application's process with a new one, before the old one shuts down or crashes. */
-        private void startAnew(RegisteredInstance old) {
+        private void restart(RegisteredInstance old) {
             StoreClient before = client;
             client = world.another();
             // Otherwise the old process might register again if the instance is dropped just now.
@@ -171,19 +171,19 @@ final class RegistryModel implements Model {
     }
 
     @Override
-    public void play(World world, long seed) {
+    public void play(ModelEnvironment world, long seed) {
         String service = "registry" + seed;
         List<Application> applications = IntStream.range(0, APPLICATIONS)
                 .mapToObj(number -> new Application(world, service, number, seed))
                 .toList();
-        runWhileForgetting(world, service, applications, new Random(seed));
+        runWhileDroppingInstances(world, service, applications, new Random(seed));
         for (Application application : applications) {
             TestCluster.await(application + "", () -> application.isAsSaid(all(world, service)));
         }
         applications.forEach(Application::close);
     }
 
-    private static List<ServiceInstance> all(World world, String service) {
+    private static List<ServiceInstance> all(ModelEnvironment world, String service) {
         return world.steady()
                 .services()
                 .resolve(ServiceQuery.of(service).every().linearizable())
@@ -191,9 +191,9 @@ final class RegistryModel implements Model {
                 .instances();
     }
 
-    private static void runWhileForgetting(World world, String service, List<Application> applications, Random random) {
+    private static void runWhileDroppingInstances(ModelEnvironment world, String service, List<Application> applications, Random random) {
         CompletableFuture<Void> done = CompletableFuture.allOf(applications.stream()
-                .map(application -> Model.beside(() -> {
+                .map(application -> Model.inBackground(() -> {
                     for (int step = 0; step < STEPS; step++) {
                         application.step();
                     }

@@ -14,11 +14,11 @@ final class ServiceModel {
     /**
      * One instance.
      *
-     * @param wasWell whether its check has passed at any time since it was registered
+     * @param wasHealthy whether its check has passed at any time since it was registered
      */
-    record Member(String zone, String region, String version, boolean draining, boolean well, boolean wasWell) {
+    record Member(String zone, String region, String version, boolean draining, boolean healthy, boolean wasHealthy) {
         Member reports(boolean now) {
-            return new Member(zone, region, version, draining, now, wasWell || now);
+            return new Member(zone, region, version, draining, now, wasHealthy || now);
         }
     }
 
@@ -39,9 +39,9 @@ final class ServiceModel {
         int serving = 0;
         int healthy = 0;
         for (Member each : members.values()) {
-            if (!each.draining && each.wasWell) {
+            if (!each.draining && each.wasHealthy) {
                 serving++;
-                healthy += each.well ? 1 : 0;
+                healthy += each.healthy ? 1 : 0;
             }
         }
         isProtected = healthy < serving && 100 * healthy < serving * (isProtected ? PROTECTED_UNTIL : PROTECTED_BELOW);
@@ -51,18 +51,18 @@ final class ServiceModel {
     List<String> called() {
         List<String> all = those(
                 member -> !member.draining
-                        && (member.well || (isProtected && member.wasWell))
+                        && (member.healthy || (isProtected && member.wasHealthy))
                         && (defaultVersion.isEmpty() || member.version.equals(defaultVersion)),
                 List.copyOf(members.keySet()));
         if (!nearFirst) {
             return all;
         }
         List<String> zone = those(member -> member.zone.equals("z1"), all);
-        if (those(Member::well, zone).size() >= nearAtLeast) {
+        if (those(Member::healthy, zone).size() >= nearAtLeast) {
             return zone;
         }
         List<String> region = those(member -> member.region.equals("r1"), all);
-        return those(Member::well, region).size() >= nearAtLeast ? region : all;
+        return those(Member::healthy, region).size() >= nearAtLeast ? region : all;
     }
 
     private List<String> those(Predicate<Member> test, List<String> of) {

@@ -51,11 +51,11 @@ final class SubscriptionsModel implements Model {
     private volatile String told = "";
 
     @Override
-    public void play(World world, long seed) throws IOException {
+    public void play(ModelEnvironment world, long seed) throws IOException {
         Random random = new Random(seed);
         Random failures = new Random(seed + 1);
         String name = "subscriptions" + seed;
-        Path files = world.folder("cached");
+        Path files = world.directory("cached");
         StoreClient application = world.shaken();
         try (Watch keys = application
                         .watch()
@@ -169,7 +169,7 @@ final class SubscriptionsModel implements Model {
      * Checks that an application that missed a deletion updates its cache files, and can then start from them without a
      * member.
      */
-    private void startAgain(World world, String name, Path files, Random random) {
+    private void startAgain(ModelEnvironment world, String name, Path files, Random random) {
         if (!entries.isEmpty()) {
             String gone = List.copyOf(entries.keySet()).get(random.nextInt(entries.size()));
             world.steady().config().delete(name + "/" + gone).join();
@@ -185,7 +185,7 @@ final class SubscriptionsModel implements Model {
                 .equals(entries));
     }
 
-    private static Map<String, String> knownAlone(World world, String name, Path files) {
+    private static Map<String, String> knownAlone(ModelEnvironment world, String name, Path files) {
         Map<String, String> seen = new ConcurrentSkipListMap<>();
         try (StoreClient alone = world.cutOff();
                 ConfigSubscriber absent = follow(alone, name, files, seen)) {

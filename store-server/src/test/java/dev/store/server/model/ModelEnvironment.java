@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * The environment of a model test: an in-process server and two clients. One client has a reliable connection, and the
  * other's first endpoint is faulty.
  */
-final class World implements AutoCloseable {
+final class ModelEnvironment implements AutoCloseable {
     /** A long timeout, so that a busy machine does not cause a false violation. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final boolean restarts;
     private final TestCluster cluster;
@@ -27,15 +27,15 @@ final class World implements AutoCloseable {
     private final Forwarder nowhere;
     private final StoreClient steady;
     private final StoreClient shaken;
-    private final Path folder;
+    private final Path directory;
 
     /**
      * @param restarts whether the server occasionally restarts, which takes seconds
      */
-    World(Path folder, boolean restarts) throws IOException {
-        this.folder = folder;
+    ModelEnvironment(Path directory, boolean restarts) throws IOException {
+        this.directory = directory;
         this.restarts = restarts;
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         String direct = cluster.node(0).clientEndpoint();
         int port = Integer.parseInt(direct.substring(direct.lastIndexOf(':') + 1));
         door = Forwarder.to(port);
@@ -45,7 +45,7 @@ final class World implements AutoCloseable {
         shaken = StoreClient.builder()
                 .endpoints(List.of(door.endpoint(), direct))
                 .inOrder()
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         // Keep the clients' leases alive throughout, so that lease expiry cannot hide a bug.
         keep(steady);
@@ -53,7 +53,7 @@ final class World implements AutoCloseable {
     }
 
     private static StoreClient client(String endpoint) {
-        return StoreClient.builder().endpoints(endpoint).timeout(PATIENCE).build();
+        return StoreClient.builder().endpoints(endpoint).timeout(TIMEOUT).build();
     }
 
     /** On a busy machine, the first lease may expire before it is renewed. */
@@ -65,8 +65,8 @@ final class World implements AutoCloseable {
     }
 
     /** A new directory, which is deleted with this environment. */
-    Path folder(String name) throws IOException {
-        return Files.createTempDirectory(folder, name);
+    Path directory(String name) throws IOException {
+        return Files.createTempDirectory(directory, name);
     }
 
     StoreClient steady() {
@@ -88,7 +88,7 @@ final class World implements AutoCloseable {
     }
 
     /** Makes the faulty connection hang and break until the future completes. */
-    void shakeUntil(CompletableFuture<?> done, Random random) {
+    void injectFaultsUntil(CompletableFuture<?> done, Random random) {
         while (!done.isDone()) {
             Model.pause(random, 400);
             perhapsRestart(random, 10);
