@@ -27,9 +27,9 @@ public final class PingModule implements ServerModule {
         ports.grpc()
                 .add(new ServiceMethods(ping, "ping")
                         .unary(PING, MethodPermission.open(), (caller, request) -> {
-                            CompletableFuture<StringValue> answer = new CompletableFuture<>();
+                            CompletableFuture<StringValue> response = new CompletableFuture<>();
                             return request.getValue().equals("wait")
-                                    ? answer
+                                    ? response
                                     : CompletableFuture.completedFuture(
                                             StringValue.of(caller.via() + " " + caller.address()));
                         })
