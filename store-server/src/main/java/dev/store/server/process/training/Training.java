@@ -54,7 +54,7 @@ public final class Training {
         try (StoreClient client =
                 StoreClient.builder().endpoints(endpoint).timeout(CALL).build()) {
             useKeys(client);
-            useFaces(client);
+            useServices(client);
         }
     }
 
@@ -77,7 +77,7 @@ public final class Training {
         client.cluster().members().join();
     }
 
-    private static void useFaces(StoreClient client) {
+    private static void useServices(StoreClient client) {
         HeldLock lock = client.locks().lock("lock").join();
         lock.proclaim(Bytes.of("value")).join();
         lock.unlock().join();

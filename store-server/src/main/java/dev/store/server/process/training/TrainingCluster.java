@@ -25,18 +25,18 @@ final class TrainingCluster {
     private static final int SIZE = 3;
     private static final long POLL_NANOS = 5_000_000;
 
-    private final Path folder;
+    private final Path directory;
     private final List<Integer> ports;
     private final List<StoreServer> nodes = new ArrayList<>();
 
-    private TrainingCluster(Path folder, List<Integer> ports) {
-        this.folder = folder;
+    private TrainingCluster(Path directory, List<Integer> ports) {
+        this.directory = directory;
         this.ports = ports;
     }
 
     /** Starts the cluster, and returns when all nodes know a leader and have caught up. */
-    static TrainingCluster start(Path folder) throws IOException {
-        TrainingCluster cluster = new TrainingCluster(Files.createDirectory(folder), FreePorts.take(2 * SIZE));
+    static TrainingCluster start(Path directory) throws IOException {
+        TrainingCluster cluster = new TrainingCluster(Files.createDirectory(directory), FreePorts.take(2 * SIZE));
         for (int i = 0; i < SIZE; i++) {
             cluster.nodes.add(StoreServer.start(
                     SettingsLoader.load(new SettingsSources(null, Map.of(), cluster.settings(i)))
@@ -53,7 +53,7 @@ final class TrainingCluster {
     String restartFollower() throws IOException {
         int follower = leads(nodes.get(0)) ? 1 : 0;
         nodes.get(follower).close();
-        Path settings = folder.resolve("store.yaml");
+        Path settings = directory.resolve("store.yaml");
         Files.write(
                 settings,
                 settings(follower).entrySet().stream()
@@ -81,7 +81,7 @@ final class TrainingCluster {
                 "raft.election-timeout-min", "300ms",
                 "raft.election-timeout-max", "600ms",
                 "node.name", name(i),
-                "node.data", folder.resolve(name(i)).toString(),
+                "node.data", directory.resolve(name(i)).toString(),
                 "client.listen", clientEndpoint(i),
                 "raft.listen", raftEndpoint(i),
                 "http.listen", "127.0.0.1:0",
