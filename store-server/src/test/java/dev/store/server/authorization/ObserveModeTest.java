@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,19 +24,19 @@ class ObserveModeTest extends OneNode {
     private static final String ENDPOINTS =
             "type_url: 'type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment'";
 
-    private TestRights rights;
-    private MemberCalls member;
+    private TestRights permissions;
+    private MemberClient member;
 
     @BeforeEach
     void createData() throws Exception {
-        rights = TestRights.enforce(node())
+        permissions = TestRights.enforce(node())
                 .role(
                         "app",
                         read(AccessKind.ACCESS_KIND_CONFIGURATION, "spring/"),
                         read(AccessKind.ACCESS_KIND_CONFIGURATION, "store.traffic/"),
                         read(AccessKind.ACCESS_KIND_SERVICES, "app"))
                 .token("app", "app");
-        member = new MemberCalls(node(), ServedMethods.of(rights.as("root")));
+        member = new MemberClient(node(), ServedMethods.of(permissions.as("root")));
         for (String service : List.of("payments", "APP")) {
             member.grpc(
                     "root",
@@ -89,13 +89,13 @@ class ObserveModeTest extends OneNode {
         assertThat(request.get()).contains(data);
         assertThat(denials()).isEqualTo(before + 1);
 
-        rights.enforce();
+        permissions.enforce();
         assertThat(request.get()).doesNotContain(data);
         assertThat(denials()).isEqualTo(before + 2);
     }
 
     private long denials() {
-        return AccessGrpc.newBlockingStub(rights.as("root"))
+        return AccessGrpc.newBlockingStub(permissions.as("root"))
                 .accessStatus(AccessStatusRequest.getDefaultInstance())
                 .getRefused();
     }

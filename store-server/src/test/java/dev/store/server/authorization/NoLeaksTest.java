@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,19 +52,19 @@ import org.junit.jupiter.api.Test;
 class NoLeaksTest extends OneNode {
     private static final String SECRET = "secret";
 
-    private TestRights rights;
+    private TestRights permissions;
     private Channel root;
     private Channel tenant;
 
     @BeforeEach
-    void enforceRights() {
-        rights = TestRights.enforce(node())
+    void enforceAccessControl() {
+        permissions = TestRights.enforce(node())
                 .role("own", own(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE))
                 .role("blind", own(AccessAction.ACCESS_ACTION_WRITE))
                 .token("tenant", "own")
                 .token("blind", "blind");
-        root = rights.as("root");
-        tenant = rights.as("tenant");
+        root = permissions.as("root");
+        tenant = permissions.as("tenant");
     }
 
     @Test
@@ -100,7 +100,7 @@ class NoLeaksTest extends OneNode {
     }
 
     @Test
-    void aPageOfARangeIsNotGoneOnWithBySomebodyElse() {
+    void anotherCallerCannotContinueARange() {
         put(root, SECRET + "/1", 0);
         put(root, SECRET + "/2", 0);
         Range.Builder range = Range.newBuilder()
@@ -123,15 +123,15 @@ class NoLeaksTest extends OneNode {
     }
 
     @Test
-    void whoMayOnlyRegisterIsNotToldWhereTheInstanceWasBefore() {
+    void aWriteOnlyCallerDoesNotSeeThePreviousInstance() {
         Grant writing = Grant.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .addActions(AccessAction.ACCESS_ACTION_WRITE)
                 .build();
-        rights.role("registrar", writing).token("registrar", "registrar");
+        permissions.role("registrar", writing).token("registrar", "registrar");
 
         assertThat(replacedBy(root, "10.0.0.1")).isEmpty();
-        assertThat(replacedBy(rights.as("registrar"), "10.0.0.2")).isEmpty();
+        assertThat(replacedBy(permissions.as("registrar"), "10.0.0.2")).isEmpty();
         assertThat(replacedBy(root, "10.0.0.3")).isEqualTo("10.0.0.2");
     }
 
@@ -171,12 +171,12 @@ class NoLeaksTest extends OneNode {
     }
 
     @Test
-    void whoMayOnlyPublishIsNotShownWhatThereIs() {
+    void aWriteOnlyCallerDoesNotSeeExistingContent() {
         ConfigKey entry = key("own", name());
         publish(entry, SECRET);
         ConfigPublishRequest.Builder publish = ConfigPublishRequest.newBuilder()
                 .addDrafts(ConfigDraft.newBuilder().setKey(entry));
-        var blind = ConfigGrpc.newBlockingStub(rights.as("blind"));
+        var blind = ConfigGrpc.newBlockingStub(permissions.as("blind"));
 
         assertThatThrownBy(() -> blind.publish(publish.clone().setDryRun(true).build()))
                 .hasMessageContaining("PERMISSION_DENIED")
@@ -239,7 +239,7 @@ class NoLeaksTest extends OneNode {
     }
 
     @Test
-    void anEmptyTransactionIsAnsweredToKnownCallersOnly() {
+    void anEmptyTransactionNeedsSomePermission() {
         TxnRequest empty = TxnRequest.getDefaultInstance();
 
         assertThatThrownBy(() -> node().kv().txn(empty)).hasMessageContaining("PERMISSION_DENIED");
@@ -261,7 +261,7 @@ class NoLeaksTest extends OneNode {
     }
 
     @Test
-    void whoHoldsALockIsNotToldToWhoMayDoNothingWithIt() {
+    void aLockHolderIsHiddenFromCallersWithoutPermission() {
         var held = LocksGrpc.newBlockingStub(root)
                 .lock(LockRequest.newBuilder()
                         .setName(name())

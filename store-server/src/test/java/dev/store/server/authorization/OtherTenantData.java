@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,7 +53,7 @@ import java.util.regex.Pattern;
  * <p>Requests may contain these three words, so errors may repeat them. No request contains the marker, which is in all values,
  * and in the names of further records that only a list or a wildcard can find.
  */
-final class Canaries {
+final class OtherTenantData {
     static final String OWN = "own";
     static final String THEIRS = "theirs";
     static final String TENANT = "tenant";
@@ -72,9 +72,9 @@ final class Canaries {
     private final String session;
     private int generation;
 
-    Canaries(TestRights rights, TestCluster.Node node) {
-        this.victim = rights.token(MARKER, "administrator").as(MARKER);
-        this.owner = rights.as("root");
+    OtherTenantData(TestRights permissions, TestCluster.Node node) {
+        this.victim = permissions.token(MARKER, "administrator").as(MARKER);
+        this.owner = permissions.as("root");
         this.replica = node.server().replica();
         for (String namespace : NAMESPACES) {
             long lease = LeaseGrpc.newBlockingStub(victim)
@@ -87,7 +87,7 @@ final class Canaries {
             names(namespace).forEach(name -> createOnce(namespace, name, lease));
         }
         update();
-        String created = new MemberCalls(node, List.of())
+        String created = new MemberClient(node, List.of())
                 .http(MARKER, "PUT", "/v1/session/create", "{\"Name\":\"" + MARKER + "\",\"TTL\":\"1h\"}");
         Matcher id = Pattern.compile("[0-9a-f-]{36}").matcher(created);
         assertThat(id.find()).as(created).isTrue();

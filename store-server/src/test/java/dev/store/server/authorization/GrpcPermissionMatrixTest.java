@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,31 +25,31 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each gRPC method allows exactly the callers that {@link WhoMayCall} lists. */
-class WhoMayCallTest extends OneNode {
+class GrpcPermissionMatrixTest extends OneNode {
     private static final int TIMEOUT_SECONDS = 30;
 
     private final WhoMayCall table = new WhoMayCall();
 
     @Test
-    void eachMethodIsForThoseWhomTheTableNames() throws Exception {
-        TestRights rights = TestRights.enforce(node());
-        CallerKinds callers = new CallerKinds(rights);
+    void eachMethodAllowsTheCallersInTheTable() throws Exception {
+        TestRights permissions = TestRights.enforce(node());
+        CallerKinds callers = new CallerKinds(permissions);
         List<String> wrong = new ArrayList<>();
         List<String> methods = new ArrayList<>();
 
-        for (var method : ServedMethods.of(rights.as("root"))) {
+        for (var method : ServedMethods.of(permissions.as("root"))) {
             callers.takeAway();
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
                 String name = caller + "-" + methods.size();
                 if (method.getFullMethodName().endsWith("Election/Observe")) {
                     // Observing an election sends nothing until the election has a leader.
-                    put(rights.as("root"), name + "/1");
+                    put(permissions.as("root"), name + "/1");
                 }
-                Channel channel = caller.equals(CallerKinds.ANONYMOUS) ? node().channel() : rights.as(caller);
+                Channel channel = caller.equals(CallerKinds.ANONYMOUS) ? node().channel() : permissions.as(caller);
                 passed.add(passes(channel, method, name));
                 // An administrator's call may have turned access control off.
-                rights.enforce();
+                permissions.enforce();
             }
             methods.add(method.getFullMethodName());
             wrong.add(table.judge(method.getFullMethodName(), passed));
@@ -75,9 +75,9 @@ class WhoMayCallTest extends OneNode {
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(DynamicMessage answer) {
+                    public void onMessage(DynamicMessage response) {
                         // A watch stream reports a denied watch in a response.
-                        String text = answer.toString();
+                        String text = response.toString();
                         passed.complete(!text.contains("PERMISSION_DENIED")
                                 && !text.contains("permission denied")
                                 && !text.contains("user name is empty"));

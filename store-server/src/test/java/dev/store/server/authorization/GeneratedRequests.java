@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Requests of any type, generated from its descriptor. None of them contains the marker of the {@link Canaries}. */
+/** Requests of any type, generated from its descriptor. None of them contains the marker of the {@link OtherTenantData}. */
 final class GeneratedRequests {
     /** Deep enough for the key of a put in a transaction. */
     private static final int DEPTH = 5;
@@ -62,7 +62,7 @@ final class GeneratedRequests {
             "cluster.v3.Cluster",
             "endpoint.v3.ClusterLoadAssignment");
 
-    private final Canaries canaries;
+    private final OtherTenantData canaries;
 
     /**
      * How the fields of a request are filled before one of them is varied.
@@ -72,14 +72,14 @@ final class GeneratedRequests {
      */
     private record Fill(String word, boolean complete) {}
 
-    GeneratedRequests(Canaries canaries) {
+    GeneratedRequests(OtherTenantData canaries) {
         this.canaries = canaries;
     }
 
     /** The empty request, and requests that name each tenant's data in each namespace. */
     Set<Message> whole(Descriptor type) {
         Set<Message> requests = new LinkedHashSet<>(xds(type));
-        for (String word : List.of("", Canaries.OWN, Canaries.THEIRS)) {
+        for (String word : List.of("", OtherTenantData.OWN, OtherTenantData.THEIRS)) {
             for (boolean complete : List.of(false, true)) {
                 Fill fill = new Fill(word, complete);
                 requests.add(filled(type, fill, DEPTH));
@@ -102,8 +102,8 @@ final class GeneratedRequests {
      */
     Set<Message> all(Descriptor type) {
         Set<Message> requests = eachFieldAlone(type);
-        requests.addAll(varied(type, new Fill(Canaries.OWN, false), depth(type), Set.of()));
-        requests.addAll(varied(type, new Fill(Canaries.OWN, true), Math.min(2, depth(type)), Set.of()));
+        requests.addAll(varied(type, new Fill(OtherTenantData.OWN, false), depth(type), Set.of()));
+        requests.addAll(varied(type, new Fill(OtherTenantData.OWN, true), Math.min(2, depth(type)), Set.of()));
         return requests;
     }
 
@@ -136,14 +136,14 @@ final class GeneratedRequests {
         String name = field.getName();
         List<String> words =
                 switch (name) {
-                    case "namespace" -> List.of(Canaries.TENANT, "*");
-                    case "group", "groups" -> List.of(Canaries.THEIRS, "", "*", "store.traffic");
-                    default -> List.of(Canaries.THEIRS, "", "*");
+                    case "namespace" -> List.of(OtherTenantData.TENANT, "*");
+                    case "group", "groups" -> List.of(OtherTenantData.THEIRS, "", "*", "store.traffic");
+                    default -> List.of(OtherTenantData.THEIRS, "", "*");
                 };
         return switch (field.getJavaType()) {
             case STRING -> words;
             case BYTE_STRING ->
-                Stream.of(Canaries.THEIRS, "", "\0")
+                Stream.of(OtherTenantData.THEIRS, "", "\0")
                         .map(ByteString::copyFromUtf8)
                         .toList();
             case LONG ->
@@ -156,7 +156,7 @@ final class GeneratedRequests {
             case MESSAGE ->
                 List.of(
                         DynamicMessage.getDefaultInstance(field.getMessageType()),
-                        filled(field.getMessageType(), new Fill(Canaries.THEIRS, false), DEPTH));
+                        filled(field.getMessageType(), new Fill(OtherTenantData.THEIRS, false), DEPTH));
             case FLOAT, DOUBLE -> List.of();
         };
     }
@@ -212,9 +212,9 @@ final class GeneratedRequests {
             String url = "type.googleapis.com/envoy.config." + resource;
             for (Node node : List.of(
                     node("envoy", ""),
-                    node("envoy", Canaries.TENANT),
+                    node("envoy", OtherTenantData.TENANT),
                     node("gRPC Go", ""),
-                    node("gRPC Go", Canaries.TENANT))) {
+                    node("gRPC Go", OtherTenantData.TENANT))) {
                 for (List<String> names : List.of(List.<String>of(), named)) {
                     requests.add(
                             type.getName().startsWith("Delta")
@@ -236,7 +236,7 @@ final class GeneratedRequests {
 
     private static Node node(String software, String namespace) {
         return Node.newBuilder()
-                .setId(Canaries.OWN)
+                .setId(OtherTenantData.OWN)
                 .setUserAgentName(software)
                 .setMetadata(Struct.newBuilder()
                         .putFields(

@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each HTTP route allows exactly the callers that {@link WhoMayCall} lists, however its path is spelled. */
-class WhoMayCallOverHttpTest extends OneNode {
+class HttpPermissionMatrixTest extends OneNode {
     private final WhoMayCall table = new WhoMayCall();
     private final RawHttp http = new RawHttp(node());
 
     @Test
-    void eachRouteIsForThoseWhomTheTableNames() throws IOException {
+    void eachRouteAllowsTheCallersInTheTable() throws IOException {
         CallerKinds callers = new CallerKinds(TestRights.enforce(node()));
         List<String> wrong = new ArrayList<>();
 
@@ -41,9 +41,9 @@ class WhoMayCallOverHttpTest extends OneNode {
     }
 
     @Test
-    void noOtherSpellingOfAPathGetsPastTheGate() throws IOException {
-        TestRights rights = TestRights.enforce(node());
-        assertThat(rights).isNotNull();
+    void noOtherSpellingOfAPathBypassesAuthorization() throws IOException {
+        TestRights permissions = TestRights.enforce(node());
+        assertThat(permissions).isNotNull();
         String range = "{\"key\":\"" + "YQ==" + "\"}";
 
         for (String path : List.of(

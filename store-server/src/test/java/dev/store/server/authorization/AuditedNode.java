@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,23 +19,23 @@ final class AuditedNode implements AutoCloseable {
 
     private final Path file;
     private final TestCluster cluster;
-    private final TestRights rights;
+    private final TestRights permissions;
     private int markers;
     private int linesRead;
 
-    AuditedNode(Path folder) throws IOException {
-        file = folder.resolve("audit.json");
+    AuditedNode(Path directory) throws IOException {
+        file = directory.resolve("audit.json");
         cluster = TestCluster.start(
-                folder.resolve("data"), 1, Map.of("audit.file", file.toString(), "audit.changes", "true"));
-        rights = TestRights.enforce(node());
+                directory.resolve("data"), 1, Map.of("audit.file", file.toString(), "audit.changes", "true"));
+        permissions = TestRights.enforce(node());
     }
 
     TestCluster.Node node() {
         return cluster.node(0);
     }
 
-    TestRights rights() {
-        return rights;
+    TestRights permissions() {
+        return permissions;
     }
 
     /**
@@ -44,7 +44,7 @@ final class AuditedNode implements AutoCloseable {
      */
     List<JsonNode> newLines() throws IOException {
         String marker = "marker-" + ++markers + "-end";
-        var unused = QuotasGrpc.newBlockingStub(rights.as("root"))
+        var unused = QuotasGrpc.newBlockingStub(permissions.as("root"))
                 .setQuota(SetQuotaRequest.newBuilder().setNamespace(marker).build());
         TestCluster.await("the audit line of " + marker, () -> {
             String text = text();

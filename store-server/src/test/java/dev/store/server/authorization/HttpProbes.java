@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +27,7 @@ import org.xbill.DNS.Type;
 
 /** The HTTP and DNS counterpart of {@link GeneratedRequests}: every route with no name, each tenant's name, and wildcards. */
 final class HttpProbes {
-    private static final List<String> NAMES = List.of("", Canaries.OWN, Canaries.THEIRS, Canaries.TENANT, "*");
+    private static final List<String> NAMES = List.of("", OtherTenantData.OWN, OtherTenantData.THEIRS, OtherTenantData.TENANT, "*");
     private static final List<String> CONSUL_READS =
             List.of("", "?recurse", "?keys", "?raw", "?ns=tenant&recurse", "?ns=*", "?stale&passing");
     private static final List<String> CONSUL_WRITES =
@@ -35,13 +35,13 @@ final class HttpProbes {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Probes probes;
+    private final ResponseCollector probes;
     private final GeneratedRequests generated;
     private final String endpoint;
     private final String token;
 
     /** @param token the name of the caller's token; empty for an anonymous caller */
-    HttpProbes(Probes probes, GeneratedRequests generated, String endpoint, String token) {
+    HttpProbes(ResponseCollector probes, GeneratedRequests generated, String endpoint, String token) {
         this.probes = probes;
         this.generated = generated;
         this.endpoint = endpoint;
@@ -86,7 +86,7 @@ final class HttpProbes {
         send("GET", "/v1/health/state/any", "");
         send("GET", "/v1/health/node/127.0.0.1", "");
         send("GET", "/v1/catalog/node/127.0.0.1", "");
-        send("PUT", "/v1/agent/check/fail/service:" + Canaries.TENANT, "");
+        send("PUT", "/v1/agent/check/fail/service:" + OtherTenantData.TENANT, "");
         send("PUT", "/v1/catalog/deregister", "{\"Node\":\"127.0.0.1\"}");
         for (String verb : List.of("get", "get-tree", "set", "delete", "delete-tree", "check-not-exists")) {
             NAMES.forEach(
@@ -159,7 +159,7 @@ final class HttpProbes {
                     "own/default/NAME/NAME",
                     "NAME-default.yml",
                     "NAME/NAME-default.properties")) {
-                for (String namespace : List.of("", Canaries.TENANT)) {
+                for (String namespace : List.of("", OtherTenantData.TENANT)) {
                     send("GET", "/spring/" + path.replace("NAME", name), "", namespace);
                 }
             }
@@ -180,12 +180,12 @@ final class HttpProbes {
     }
 
     private void send(String method, String path, String body, String namespace) {
-        Probes.Probe probe = probes.start(method + " " + path, body);
+        ResponseCollector.Probe probe = probes.start(method + " " + path, body);
         var exchange = client.sendAsync(request(method, path, body, namespace).build(), head -> {
             probe.receive(head.statusCode() + " " + head.headers().map());
             return BodySubscribers.ofByteArrayConsumer(part -> {
                 part.ifPresent(bytes -> probe.receive(new String(bytes, StandardCharsets.ISO_8859_1)));
-                probe.answered();
+                probe.responded();
             });
         });
         probes.onClose(() -> exchange.cancel(true));
@@ -199,7 +199,7 @@ final class HttpProbes {
     }
 
     /** Queries each form of DNS name. DNS has no credentials: the caller is the user {@code anonymous}. */
-    static void dns(Probes probes, int port) throws IOException {
+    static void dns(ResponseCollector probes, int port) throws IOException {
         for (String name : NAMES.subList(1, NAMES.size())) {
             for (String form : List.of(
                     "NAME.service",
@@ -212,9 +212,9 @@ final class HttpProbes {
                     "NAME")) {
                 for (int type : List.of(Type.A, Type.SRV, Type.ANY)) {
                     String asked = form.replace("NAME", name) + ".store.";
-                    Probes.Probe probe = probes.start("dns " + asked, Type.string(type));
-                    probe.receive(MemberCalls.query(port, asked, type).toString());
-                    probe.answered();
+                    ResponseCollector.Probe probe = probes.start("dns " + asked, Type.string(type));
+                    probe.receive(MemberClient.query(port, asked, type).toString());
+                    probe.responded();
                 }
             }
         }

@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Sends many requests at once and keeps everything that comes back: responses, errors, headers and trailers. Streams stay open, and
  * go on collecting, until this is closed.
  */
-final class Probes implements AutoCloseable {
+final class ResponseCollector implements AutoCloseable {
     private static final int IN_FLIGHT = 64;
 
     /** A stream or a lock may never respond. After this time it no longer delays the next requests. */
@@ -36,7 +36,7 @@ final class Probes implements AutoCloseable {
         private final String route;
         private final Object request;
         private final Queue<String> received = new ConcurrentLinkedQueue<>();
-        private final CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
 
         private Probe(String route, Object request) {
             this.route = route;
@@ -53,8 +53,8 @@ final class Probes implements AutoCloseable {
         }
 
         /** The server has handled the request. */
-        void answered() {
-            answered.complete(true);
+        void responded() {
+            responded.complete(true);
         }
 
         String received() {
@@ -72,7 +72,7 @@ final class Probes implements AutoCloseable {
         slots.acquireUninterruptibly();
         Probe probe = new Probe(route, request);
         probes.add(probe);
-        var unused = probe.answered
+        var unused = probe.responded
                 .copy()
                 .completeOnTimeout(false, SILENCE_MS, TimeUnit.MILLISECONDS)
                 .thenRun(slots::release);
@@ -94,13 +94,13 @@ final class Probes implements AutoCloseable {
                     @Override
                     public void onMessage(DynamicMessage response) {
                         probe.receive(response.toByteString().toString(StandardCharsets.ISO_8859_1));
-                        probe.answered();
+                        probe.responded();
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         probe.receive(status + " " + trailers);
-                        probe.answered();
+                        probe.responded();
                     }
                 },
                 new Metadata());

@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,14 +43,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that one team cannot renew or inspect the leases of another, through any gRPC interface. */
 class LeaseOwnersTest extends OneNode {
-    private TestRights rights;
+    private TestRights permissions;
     private Channel a;
     private Channel b;
 
     @BeforeEach
     void twoTeams() {
-        rights = TestRights.enforce(node());
-        rights.role(
+        permissions = TestRights.enforce(node());
+        permissions.role(
                         "a",
                         write(AccessKind.ACCESS_KIND_KEYS, "a"),
                         write(AccessKind.ACCESS_KIND_LOCKS, "a"),
@@ -61,8 +61,8 @@ class LeaseOwnersTest extends OneNode {
                         grant(AccessAction.ACCESS_ACTION_READ, AccessKind.ACCESS_KIND_LOCKS, "a"))
                 .token("a", "a")
                 .token("b", "b");
-        a = rights.as("a");
-        b = rights.as("b");
+        a = permissions.as("a");
+        b = permissions.as("b");
     }
 
     @Test
@@ -74,7 +74,7 @@ class LeaseOwnersTest extends OneNode {
         assertThat(timeToLive(b, held.getLeaseId())).isPositive();
         assertThat(keepAlive(a, held.getLeaseId())).isPositive();
         assertThat(etcdKeepAlive(a, held.getLeaseId())).isPositive();
-        assertThat(keepAlive(rights.as("root"), held.getLeaseId())).isPositive();
+        assertThat(keepAlive(permissions.as("root"), held.getLeaseId())).isPositive();
     }
 
     @Test
@@ -104,7 +104,7 @@ class LeaseOwnersTest extends OneNode {
     @Test
     void aRivalForTheSameLockCannotRenewIt() {
         LockResponse held = lock();
-        rights.role("rival", write(AccessKind.ACCESS_KIND_LOCKS, "a")).token("rival", "rival");
+        permissions.role("rival", write(AccessKind.ACCESS_KIND_LOCKS, "a")).token("rival", "rival");
         RenewLockRequest renew = RenewLockRequest.newBuilder()
                 .setName(name())
                 .setOwner("me")
@@ -112,15 +112,15 @@ class LeaseOwnersTest extends OneNode {
                 .setToken(held.getToken())
                 .build();
 
-        assertDenied(() -> LocksGrpc.newBlockingStub(rights.as("rival")).renewLock(renew));
+        assertDenied(() -> LocksGrpc.newBlockingStub(permissions.as("rival")).renewLock(renew));
         assertThat(LocksGrpc.newBlockingStub(a).renewLock(renew).getTtlMs()).isPositive();
     }
 
     @Test
     void anEmptyLeaseIsShownToItsTeamOnlyAlsoAfterARotation() {
         long lease = lease(a);
-        rights.token("a-next", "a").revoke("a");
-        Channel next = rights.as("a-next");
+        permissions.token("a-next", "a").revoke("a");
+        Channel next = permissions.as("a-next");
 
         assertDenied(() -> timeToLive(b, lease));
         assertDenied(() -> keepAlive(b, lease));
@@ -151,7 +151,7 @@ class LeaseOwnersTest extends OneNode {
 
     @Test
     void aDeploymentToolDeregistersAnInstanceThatAnotherPrincipalRegistered() {
-        rights.role("deploy", write(AccessKind.ACCESS_KIND_SERVICES, "a")).token("deploy", "deploy");
+        permissions.role("deploy", write(AccessKind.ACCESS_KIND_SERVICES, "a")).token("deploy", "deploy");
         var unused = DiscoveryGrpc.newBlockingStub(a)
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
@@ -162,7 +162,7 @@ class LeaseOwnersTest extends OneNode {
                                 .setTtlMs(60_000))
                         .build());
 
-        assertThat(DiscoveryGrpc.newBlockingStub(rights.as("deploy"))
+        assertThat(DiscoveryGrpc.newBlockingStub(permissions.as("deploy"))
                         .deregister(DeregisterRequest.newBuilder()
                                 .setRef(InstanceRef.newBuilder()
                                         .setService("a-api")
@@ -190,13 +190,13 @@ class LeaseOwnersTest extends OneNode {
     }
 
     private long observed() {
-        return AccessGrpc.newBlockingStub(rights.as("root"))
+        return AccessGrpc.newBlockingStub(permissions.as("root"))
                 .accessStatus(AccessStatusRequest.getDefaultInstance())
                 .getRefused();
     }
 
     private void mode(AccessMode mode) {
-        var unused = AccessGrpc.newBlockingStub(rights.as("root"))
+        var unused = AccessGrpc.newBlockingStub(permissions.as("root"))
                 .setAccessMode(SetAccessModeRequest.newBuilder().setMode(mode).build());
     }
 

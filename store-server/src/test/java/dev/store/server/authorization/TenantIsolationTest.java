@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,25 +37,25 @@ import org.xbill.DNS.Type;
  * new one is tested without an edit here.
  */
 @Timeout(300)
-class CanaryTest {
+class TenantIsolationTest {
     private static final String NARROW = "narrow";
     private static final long ROUNDING_MS = 10;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
-    private static TestRights rights;
-    private static Canaries canaries;
+    private static TestRights permissions;
+    private static OtherTenantData canaries;
     private static GeneratedRequests generated;
     private static List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods;
     private static int dnsPort;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = TestCluster.start(folder, 1, Map.of("dns.listen", TestCluster.OWN_PORT));
+        cluster = TestCluster.start(directory, 1, Map.of("dns.listen", TestCluster.OWN_PORT));
         dnsPort = cluster.node(0).dnsPort();
-        rights = TestRights.enforce(cluster.node(0))
+        permissions = TestRights.enforce(cluster.node(0))
                 .role(
                         NARROW,
                         all(AccessKind.ACCESS_KIND_KEYS, "own"),
@@ -68,10 +68,10 @@ class CanaryTest {
                         all(AccessKind.ACCESS_KIND_CONFIGURATION, "store.traffic/own"))
                 .token(NARROW, NARROW)
                 .token("reader", "reader");
-        canaries = new Canaries(rights, cluster.node(0));
+        canaries = new OtherTenantData(permissions, cluster.node(0));
         canaries.createOwnData();
         generated = new GeneratedRequests(canaries);
-        methods = ServedMethods.of(rights.as("root"));
+        methods = ServedMethods.of(permissions.as("root"));
     }
 
     @AfterAll
@@ -102,7 +102,7 @@ class CanaryTest {
     /** The control: the requests are valid enough to reach the data, and the marker is recognized in each encoding. */
     @Test
     void aCallerWhoMayReadEverythingFindsTheMarkerThroughEveryInterface() throws Exception {
-        try (Probes probes = new Probes()) {
+        try (ResponseCollector probes = new ResponseCollector()) {
             callEverything(probes, "reader", generated::whole);
             List<String> routes = List.of(
                     "store.v1.KV/Get",
@@ -136,7 +136,7 @@ class CanaryTest {
 
             for (String route : routes) {
                 TestCluster.await("the marker in a response of " + route, () -> probes.stream()
-                        .anyMatch(probe -> probe.route().equals(route) && Canaries.isMarked(probe.received())));
+                        .anyMatch(probe -> probe.route().equals(route) && OtherTenantData.isMarked(probe.received())));
             }
             assertThat(containing(probes, "names nothing that a permission"))
                     .as("routes that check no permission")
@@ -146,21 +146,21 @@ class CanaryTest {
 
     @Test
     void dnsDoesNotRevealWhetherAnotherTenantHasAService() throws IOException {
-        rights.user("anonymous", NARROW);
+        permissions.user("anonymous", NARROW);
 
         for (String form :
                 List.of("own.NAME.service.store.", "NAME.service.store.", "_NAME._own.store.", "NAME.node.store.")) {
-            assertThat(MemberCalls.query(dnsPort, form.replace("NAME", Canaries.THEIRS), Type.A)
+            assertThat(MemberClient.query(dnsPort, form.replace("NAME", OtherTenantData.THEIRS), Type.A)
                             .getRcode())
                     .as(form)
-                    .isEqualTo(MemberCalls.query(dnsPort, form.replace("NAME", "missing"), Type.A)
+                    .isEqualTo(MemberClient.query(dnsPort, form.replace("NAME", "missing"), Type.A)
                             .getRcode());
         }
     }
 
     private static void assertIsolated(String token, Function<Descriptor, Set<Message>> requests) throws Exception {
-        rights.user("anonymous");
-        try (Probes probes = new Probes()) {
+        permissions.user("anonymous");
+        try (ResponseCollector probes = new ResponseCollector()) {
             Map<String, String> before = canaries.state();
             long leaseMs = canaries.remainingLeaseMs();
             long start = System.nanoTime();
@@ -188,15 +188,15 @@ class CanaryTest {
         }
     }
 
-    private static void callEverything(Probes probes, String token, Function<Descriptor, Set<Message>> requests)
+    private static void callEverything(ResponseCollector probes, String token, Function<Descriptor, Set<Message>> requests)
             throws Exception {
-        Channel channel = token.isEmpty() ? cluster.node(0).channel() : rights.as(token);
+        Channel channel = token.isEmpty() ? cluster.node(0).channel() : permissions.as(token);
         for (var method : methods) {
             requests.apply(ServedMethods.request(method)).forEach(request -> probes.call(channel, method, request));
         }
         new HttpProbes(probes, generated, cluster.node(0).clientEndpoint(), token).everyRoute(canaries.session());
         if (!token.isEmpty()) {
-            rights.user("anonymous", token);
+            permissions.user("anonymous", token);
         }
         HttpProbes.dns(probes, dnsPort);
         probes.awaitAll();
@@ -204,30 +204,30 @@ class CanaryTest {
 
     /** Waits until the server has pushed the latest update to a subscriber that started after all the probes. */
     private static void awaitDelivery() {
-        try (Probes last = new Probes()) {
+        try (ResponseCollector last = new ResponseCollector()) {
             methods.stream()
                     .filter(method -> method.getFullMethodName().equals("store.v1.Discovery/WatchServices"))
                     .forEach(method -> last.call(
-                            rights.as("root"),
+                            permissions.as("root"),
                             method,
                             WatchServicesRequest.newBuilder()
-                                    .setService(Canaries.THEIRS)
+                                    .setService(OtherTenantData.THEIRS)
                                     .setAtLeastRevision(cluster.node(0).revision())
                                     .build()));
             TestCluster.await("the update", () -> marked(last).findAny().isPresent());
         }
     }
 
-    private static Stream<Probes.Probe> marked(Probes probes) {
-        return probes.stream().filter(probe -> Canaries.isMarked(probe.received()));
+    private static Stream<ResponseCollector.Probe> marked(ResponseCollector probes) {
+        return probes.stream().filter(probe -> OtherTenantData.isMarked(probe.received()));
     }
 
-    private static Stream<Probes.Probe> containing(Probes probes, String text) {
+    private static Stream<ResponseCollector.Probe> containing(ResponseCollector probes, String text) {
         return onePerPath(probes.stream().filter(probe -> probe.received().contains(text)));
     }
 
     /** Keeps a failure message readable. */
-    private static Stream<Probes.Probe> onePerPath(Stream<Probes.Probe> probes) {
+    private static Stream<ResponseCollector.Probe> onePerPath(Stream<ResponseCollector.Probe> probes) {
         Set<String> seen = new HashSet<>();
         return probes.filter(probe -> seen.add(probe.route().split("\\?", 2)[0]));
     }

@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
@@ -27,14 +27,14 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.SimpleResolver;
 
 /** Calls to one member with a named token. gRPC messages are written in the protobuf text format. */
-final class MemberCalls {
+final class MemberClient {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final TestCluster.Node node;
     private final List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods;
 
-    MemberCalls(TestCluster.Node node, List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods) {
+    MemberClient(TestCluster.Node node, List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods) {
         this.node = node;
         this.methods = methods;
     }

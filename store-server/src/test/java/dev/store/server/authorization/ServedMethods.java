@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -111,26 +111,26 @@ final class ServedMethods {
     }
 
     private ServerReflectionResponse ask(ServerReflectionRequest.Builder request) {
-        CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
+        CompletableFuture<ServerReflectionResponse> reply = new CompletableFuture<>();
         StreamObserver<ServerReflectionRequest> stream = ServerReflectionGrpc.newStub(channel)
                 .serverReflectionInfo(new StreamObserver<>() {
                     @Override
                     public void onNext(ServerReflectionResponse response) {
-                        answer.complete(response);
+                        reply.complete(response);
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        answer.completeExceptionally(failure);
+                        reply.completeExceptionally(failure);
                     }
 
                     @Override
                     public void onCompleted() {
-                        answer.completeExceptionally(new AssertionError("no response"));
+                        reply.completeExceptionally(new AssertionError("no response"));
                     }
                 });
         stream.onNext(request.build());
         stream.onCompleted();
-        return answer.join();
+        return reply.join();
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,20 +63,20 @@ import org.junit.jupiter.api.Test;
  * Tests that, with access control enforced, each built-in role can do its job and the members' background jobs keep
  * working.
  */
-class RolesInFacesTest extends OneNode {
+class BuiltInRolesTest extends OneNode {
     private Channel reader;
     private Channel writer;
     private Channel operator;
 
     @BeforeEach
-    void enforceRights() {
-        TestRights rights = TestRights.enforce(node())
+    void enforceAccessControl() {
+        TestRights permissions = TestRights.enforce(node())
                 .token("reader", "reader")
                 .token("writer", "writer")
                 .token("operator", "operator");
-        reader = rights.as("reader");
-        writer = rights.as("writer");
-        operator = rights.as("operator");
+        reader = permissions.as("reader");
+        writer = permissions.as("writer");
+        operator = permissions.as("operator");
     }
 
     @Test
@@ -127,7 +127,7 @@ class RolesInFacesTest extends OneNode {
     }
 
     @Test
-    void anInstanceThatLapsesIsRemovedByAMemberItself() {
+    void anExpiredInstanceIsRemovedByABackgroundJob() {
         var calls = DiscoveryGrpc.newBlockingStub(writer);
         var registered = calls.register(RegisterRequest.newBuilder()
                 .setInstance(Instance.newBuilder()
@@ -152,7 +152,7 @@ class RolesInFacesTest extends OneNode {
     }
 
     @Test
-    void anOperatorSaysHowServicesAreKept() {
+    void anOperatorSetsServicePolicies() {
         var calls = DiscoveryGrpc.newBlockingStub(operator);
         var set = calls.setPolicy(SetPolicyRequest.newBuilder()
                 .setService(name())
@@ -170,7 +170,7 @@ class RolesInFacesTest extends OneNode {
     }
 
     @Test
-    void aWriterPublishesEntriesAndTakesThemBack() {
+    void aWriterPublishesAndRollsBackEntries() {
         var calls = ConfigGrpc.newBlockingStub(writer);
         ConfigKey key = entry();
         for (String content : new String[] {"one", "two", "three"}) {
@@ -203,7 +203,7 @@ class RolesInFacesTest extends OneNode {
     }
 
     @Test
-    void anOperatorSaysHowEntriesAreKeptAndAWriterKeepsToIt() {
+    void anOperatorSetsEntryPoliciesThatBindAWriter() {
         var calls = ConfigGrpc.newBlockingStub(operator);
         var kept = calls.setRetention(ConfigSetRetentionRequest.newBuilder()
                 .setGroup(name())
@@ -226,7 +226,7 @@ class RolesInFacesTest extends OneNode {
     }
 
     @Test
-    void aWriterLocksAndAReaderLooksOn() {
+    void aWriterLocksAndAReaderObserves() {
         var calls = LocksGrpc.newBlockingStub(writer);
         for (LockMode mode :
                 new LockMode[] {LockMode.LOCK_MODE_EXCLUSIVE, LockMode.LOCK_MODE_SHARED, LockMode.LOCK_MODE_PERMIT}) {

@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -66,16 +66,16 @@ class AuditedCallsTest {
             "etcdserverpb.Auth/UserList");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static AuditedNode audited;
     private static RawHttp http;
 
     @BeforeAll
     static void start() throws IOException {
-        audited = new AuditedNode(folder);
+        audited = new AuditedNode(directory);
         http = new RawHttp(audited.node());
-        audited.rights().token("writer", "writer").token("nobody");
+        audited.permissions().token("writer", "writer").token("nobody");
     }
 
     @AfterAll
@@ -89,7 +89,7 @@ class AuditedCallsTest {
     }
 
     @Test
-    void everyMethodThatAWriterMayNotCallIsAnActOrAKnownRead() throws Exception {
+    void everyAdministrativeMethodIsAuditedOrAKnownRead() throws Exception {
         var methods = ServedMethods.of(as("root"));
         methods.forEach(method -> call(as("writer"), method));
         Set<String> administrative = methodsWith("refused", "token:writer", audited.newLines());
@@ -98,7 +98,7 @@ class AuditedCallsTest {
             if (administrative.contains(method.getFullMethodName())) {
                 call(as("root"), method);
                 // The call may have turned access control off.
-                audited.rights().enforce();
+                audited.permissions().enforce();
             }
         }
 
@@ -158,7 +158,7 @@ class AuditedCallsTest {
     }
 
     @Test
-    void anActThatFailsIsRecordedWithItsError() throws IOException {
+    void aFailedAdministrativeActionIsRecordedWithItsError() throws IOException {
         assertThatThrownBy(() -> AccessGrpc.newBlockingStub(as("root"))
                         .revokeToken(
                                 RevokeTokenRequest.newBuilder().setName("root").build()))
@@ -239,7 +239,7 @@ class AuditedCallsTest {
     }
 
     private static Channel as(String token) {
-        return audited.rights().as(token);
+        return audited.permissions().as(token);
     }
 
     private static Channel with(Metadata.Key<String> header, String value) {

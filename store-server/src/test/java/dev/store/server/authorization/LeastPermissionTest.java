@@ -1,4 +1,4 @@
-package dev.store.server.rights;
+package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,19 +32,19 @@ class LeastPermissionTest {
     private static final String EUREKA = "/eureka/apps/SHOP";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String lockToken = "";
     private int round;
 
     @Test
     void everyJobWorksAtEveryMemberBeforeAndAfterARestart() throws Exception {
-        try (TestCluster cluster = TestCluster.start(folder, 3, Map.of("dns.listen", TestCluster.OWN_PORT))) {
-            TestRights rights = TestRights.enforce(cluster.leader());
-            grantPermissions(rights);
-            var methods = ServedMethods.of(rights.as("root"));
-            List<MemberCalls> members = cluster.nodes().stream()
-                    .map(node -> new MemberCalls(node, methods))
+        try (TestCluster cluster = TestCluster.start(directory, 3, Map.of("dns.listen", TestCluster.OWN_PORT))) {
+            TestRights permissions = TestRights.enforce(cluster.leader());
+            grantPermissions(permissions);
+            var methods = ServedMethods.of(permissions.as("root"));
+            List<MemberClient> members = cluster.nodes().stream()
+                    .map(node -> new MemberClient(node, methods))
                     .toList();
 
             start(members.get(0));
@@ -59,7 +59,7 @@ class LeastPermissionTest {
         }
     }
 
-    private static void grantPermissions(TestRights rights) {
+    private static void grantPermissions(TestRights permissions) {
         AccessKind services = AccessKind.ACCESS_KIND_SERVICES;
         AccessKind configuration = AccessKind.ACCESS_KIND_CONFIGURATION;
         Map<String, List<Grant>> roles = Map.of(
@@ -77,8 +77,8 @@ class LeastPermissionTest {
                                 grant(configuration, "spring/shop*", READ),
                                 grant(configuration, "spring/application*", READ)));
         roles.forEach((name, grants) ->
-                rights.role(name, grants.toArray(Grant[]::new)).token(name, name));
-        rights.user("anonymous", "caller");
+                permissions.role(name, grants.toArray(Grant[]::new)).token(name, name));
+        permissions.user("anonymous", "caller");
     }
 
     /** @param names one name, or a prefix followed by an asterisk */
@@ -95,7 +95,7 @@ class LeastPermissionTest {
     }
 
     /** Creates what the programs hold for the whole test. */
-    private void start(MemberCalls member) {
+    private void start(MemberClient member) {
         member.grpc("keys", "v1.Lease/Grant", "lease_id: 11 ttl_ms: 600000");
         member.grpc("keys", "LeaseGrant", "ID: 12 TTL: 600");
         member.grpc("locker", "v1.Lease/Grant", "lease_id: 13 ttl_ms: 600000");
@@ -118,8 +118,8 @@ class LeastPermissionTest {
                 "drafts {key {group: 'spring' name: 'shop.yml'} type: CONFIG_TYPE_YAML content: 'color: green'}");
     }
 
-    private void workAtEach(List<MemberCalls> members) throws IOException {
-        for (MemberCalls member : members) {
+    private void workAtEach(List<MemberClient> members) throws IOException {
+        for (MemberClient member : members) {
             round++;
             keys(member);
             etcd(member);
@@ -137,7 +137,7 @@ class LeastPermissionTest {
         }
     }
 
-    private static void keys(MemberCalls member) {
+    private static void keys(MemberClient member) {
         member.grpc("keys", "v1.KV/Put", "put {key: 'app/a' value: 'one' lease_id: 11 return_previous: true}");
         member.grpc("keys", "v1.KV/Get", "key: 'app/a'", "one");
         member.grpc("keys", "v1.KV/Range", "range {keys {prefix: 'app/'}}", "one");
@@ -155,7 +155,7 @@ class LeastPermissionTest {
         member.grpc("keys", "v1.KV/Delete", "delete {keys {key: 'app/a'} return_previous: true}", "two");
     }
 
-    private static void etcd(MemberCalls member) {
+    private static void etcd(MemberClient member) {
         member.grpc("keys", "pb.Cluster/MemberList", "");
         member.grpc("keys", "pb.KV/Put", "key: 'app/e' value: 'one' lease: 12");
         member.grpc("keys", "pb.KV/Range", "key: 'app/' range_end: 'app0'", "one");
@@ -182,7 +182,7 @@ class LeastPermissionTest {
         member.grpc("keys", "Election/Resign", leader);
     }
 
-    private static void services(MemberCalls member) {
+    private static void services(MemberClient member) {
         member.grpc("caller", "Discovery/Resolve", "service: 'web' read {}", "192.0.2.1");
         member.grpc("instance", "Discovery/Heartbeat", "refs {" + INSTANCE + "}", "ALIVE");
         member.grpc("instance", "Discovery/HeartbeatStream", "refs {" + INSTANCE + "}", "ALIVE");
@@ -205,7 +205,7 @@ class LeastPermissionTest {
         member.grpc("caller", "/DeltaAggregatedResources", endpoints + "resource_names_subscribe: 'web'", "192.0.2.1");
     }
 
-    private void configuration(MemberCalls member) {
+    private void configuration(MemberClient member) {
         String content = "round " + round;
         String draft = "{" + ENTRY + " content: '%s'}";
         String version =
@@ -224,7 +224,7 @@ class LeastPermissionTest {
                 content);
     }
 
-    private static void eureka(MemberCalls member) {
+    private static void eureka(MemberClient member) {
         assertThat(member.http("eureka-instance", "PUT", EUREKA + "/1", "")).startsWith("200");
         assertThat(member.http("eureka-instance", "PUT", EUREKA + "/1/metadata?a=b", ""))
                 .startsWith("200");
@@ -237,7 +237,7 @@ class LeastPermissionTest {
                 .startsWith("200");
     }
 
-    private static void finish(MemberCalls member) {
+    private static void finish(MemberClient member) {
         member.grpc("locker", "Locks/Unlock", LOCK);
         member.grpc("locker", "v1.Lease/Revoke", "lease_id: 13");
         member.grpc("keys", "v1.Lease/Revoke", "lease_id: 11");
@@ -248,7 +248,7 @@ class LeastPermissionTest {
         assertNoDenials(member);
     }
 
-    private static void assertNoDenials(MemberCalls member) {
+    private static void assertNoDenials(MemberClient member) {
         assertThat(member.grpc("root", "Access/AccessStatus", "")).doesNotContain("refused");
     }
 
