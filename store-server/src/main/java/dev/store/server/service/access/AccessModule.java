@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The server module for access control: the access service, identity providers and access recovery. */
 public final class AccessModule implements ServerModule {
-    private static final Duration LOOK_AT_KEYS = Duration.ofSeconds(10);
+    private static final Duration KEY_REFRESH_INTERVAL = Duration.ofSeconds(10);
 
-    private static final Duration LOOK_AT_MODE = Duration.ofSeconds(1);
+    private static final Duration MODE_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration LOOK_FOR_RECOVERY = Duration.ofSeconds(1);
+    private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private volatile @Nullable Exposure exposure;
+    private volatile @Nullable InsecurePortWarnings exposure;
     private volatile @Nullable IdentityProviders providers;
 
     @Override
     public List<String> problems() {
-        Exposure open = exposure;
+        InsecurePortWarnings open = exposure;
         IdentityProviders external = providers;
         return open == null || external == null
                 ? List.of()
@@ -31,10 +31,10 @@ public final class AccessModule implements ServerModule {
 
     @Override
     public void open(ServerContext core, Ports ports) {
-        Refusals refusals = new Refusals(System::nanoTime);
-        Exposure open = new Exposure(core.settings(), () -> core.authorizer().table().mode());
+        DenialCounter refusals = new DenialCounter(System::nanoTime);
+        InsecurePortWarnings open = new InsecurePortWarnings(core.settings(), () -> core.authorizer().table().mode());
         exposure = open;
-        core.threads().every(LOOK_AT_MODE, "exposure", () -> {
+        core.threads().every(MODE_POLL_INTERVAL, "exposure", () -> {
             // The access control mode is not known until the member is ready.
             if (core.replica().info().ready()) {
                 open.run();
@@ -46,8 +46,8 @@ public final class AccessModule implements ServerModule {
         providers = external;
         core.authorizer().add(external);
         external.refreshKeys();
-        core.threads().every(LOOK_AT_KEYS, "identity provider key refresh", external::refreshKeys);
-        core.threads().every(LOOK_FOR_RECOVERY, "access recovery", new AccessRecovery(core));
-        ports.grpc().add(new AccessService(core, new Who(core.authorizer(), core.headers()), refusals));
+        core.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
+        core.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(core));
+        ports.grpc().add(new AccessService(core, new PermissionQueries(core.authorizer(), core.headers()), refusals));
     }
 }

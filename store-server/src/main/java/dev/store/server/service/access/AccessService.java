@@ -64,18 +64,18 @@ final class AccessService implements BindableService {
     private static final RequiredPermission READ = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
     private final Accounts accounts;
-    private final Authorizer gate;
+    private final Authorizer authorizer;
     private final ResponseHeaders headers;
-    private final Who who;
-    private final Refusals refusals;
+    private final PermissionQueries permissionQueries;
+    private final DenialCounter denials;
     private final String tls;
 
-    AccessService(ServerContext core, Who who, Refusals refusals) {
+    AccessService(ServerContext core, PermissionQueries permissionQueries, DenialCounter denials) {
         this.accounts = core.accounts();
-        this.gate = core.authorizer();
+        this.authorizer = core.authorizer();
         this.headers = core.headers();
-        this.who = who;
-        this.refusals = refusals;
+        this.permissionQueries = permissionQueries;
+        this.denials = denials;
         this.tls = core.settings().tls().mode().name().toLowerCase(Locale.ROOT);
     }
 
@@ -91,11 +91,11 @@ final class AccessService implements BindableService {
                 .unary(
                         AccessGrpc.getWhoAmIMethod(),
                         MethodPermission.open(),
-                        (caller, request) -> CompletableFuture.completedFuture(who.answer(caller, request)))
+                        (caller, request) -> CompletableFuture.completedFuture(permissionQueries.respond(caller, request)))
                 .unary(
                         AccessGrpc.getCheckAccessMethod(),
                         aboutOthers(),
-                        (caller, request) -> CompletableFuture.completedFuture(who.answer(caller, request)))
+                        (caller, request) -> CompletableFuture.completedFuture(permissionQueries.respond(caller, request)))
                 .unary(AccessGrpc.getAccessStatusMethod(), MethodPermission.anyPermission(), this::status)
                 .unary(AccessGrpc.getSetAccessModeMethod(), write(), this::setMode)
                 .unary(AccessGrpc.getListUsersMethod(), read(), this::listUsers)
@@ -119,11 +119,11 @@ final class AccessService implements BindableService {
     }
 
     private static MethodPermission<CheckAccessRequest> aboutOthers() {
-        return MethodPermission.reads((rights, caller, request) -> {
-            if (!Who.isSelf(caller, request.getPrincipal())) {
-                rights.require(READ);
+        return MethodPermission.reads((permissions, caller, request) -> {
+            if (!PermissionQueries.isSelf(caller, request.getPrincipal())) {
+                permissions.require(READ);
             } else {
-                rights.requireNothing();
+                permissions.requireNothing();
             }
         });
     }
@@ -153,11 +153,11 @@ final class AccessService implements BindableService {
     }
 
     private CompletableFuture<AccessStatusResponse> status(Caller caller, AccessStatusRequest request) {
-        AccessTable table = gate.table();
+        AccessTable table = authorizer.table();
         return CompletableFuture.completedFuture(AccessStatusResponse.newBuilder()
                 .setHeader(headers.now())
                 .setMode(table.mode())
-                .setRefused(refusals.count())
+                .setRefused(denials.count())
                 .setTls(tls)
                 .setUsers(table.users().size())
                 .setTokens(table.tokens().size())
@@ -176,9 +176,9 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<ListUsersResponse> listUsers(Caller caller, ListUsersRequest request) {
         return accounts.read(view -> {
-            ListUsersResponse.Builder answer = ListUsersResponse.newBuilder().setHeader(headers.at(view.revision()));
-            view.users().forEach(user -> answer.addUsers(Shown.user(user)));
-            return answer.build();
+            ListUsersResponse.Builder response = ListUsersResponse.newBuilder().setHeader(headers.at(view.revision()));
+            view.users().forEach(user -> response.addUsers(AccountProtos.user(user)));
+            return response.build();
         });
     }
 
@@ -196,7 +196,7 @@ final class AccessService implements BindableService {
         return whole.thenCompose(user -> accounts.change(caller, user))
                 .thenApply(changed -> ChangeUserResponse.newBuilder()
                         .setHeader(headers.at(changed.revision()))
-                        .setUser(Shown.user(changed.account(AccessUserRecord.parser())))
+                        .setUser(AccountProtos.user(changed.account(AccessUserRecord.parser())))
                         .build());
     }
 
@@ -214,11 +214,11 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<ListRolesResponse> listRoles(Caller caller, ListRolesRequest request) {
         return accounts.read(view -> {
-            ListRolesResponse.Builder answer = ListRolesResponse.newBuilder()
+            ListRolesResponse.Builder response = ListRolesResponse.newBuilder()
                     .setHeader(headers.at(view.revision()))
-                    .addAllRoles(Shown.builtInRoles());
-            view.roles().forEach(role -> answer.addRoles(Shown.role(role)));
-            return answer.build();
+                    .addAllRoles(AccountProtos.builtInRoles());
+            view.roles().forEach(role -> response.addRoles(AccountProtos.role(role)));
+            return response.build();
         });
     }
 
@@ -227,7 +227,7 @@ final class AccessService implements BindableService {
                 request.getName(), request.getCreate(), request.getAddGrantsList(), request.getRemoveGrantsList());
         return accounts.change(caller, change).thenApply(changed -> ChangeRoleResponse.newBuilder()
                 .setHeader(headers.at(changed.revision()))
-                .setRole(Shown.role(changed.account(AccessRoleRecord.parser())))
+                .setRole(AccountProtos.role(changed.account(AccessRoleRecord.parser())))
                 .build());
     }
 
@@ -241,9 +241,9 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<ListTokensResponse> listTokens(Caller caller, ListTokensRequest request) {
         return accounts.read(view -> {
-            ListTokensResponse.Builder answer = ListTokensResponse.newBuilder().setHeader(headers.at(view.revision()));
-            view.tokens().forEach(token -> answer.addTokens(Shown.token(token)));
-            return answer.build();
+            ListTokensResponse.Builder response = ListTokensResponse.newBuilder().setHeader(headers.at(view.revision()));
+            view.tokens().forEach(token -> response.addTokens(AccountProtos.token(token)));
+            return response.build();
         });
     }
 
@@ -254,7 +254,7 @@ final class AccessService implements BindableService {
         return accounts.change(caller, creation).thenApply(changed -> CreateTokenResponse.newBuilder()
                 .setHeader(headers.at(changed.revision()))
                 .setSecret(secret)
-                .setToken(Shown.token(changed.account(AccessTokenRecord.parser())))
+                .setToken(AccountProtos.token(changed.account(AccessTokenRecord.parser())))
                 .build());
     }
 

@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 final class IssuerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
-    private static final long EVERY_NANOS = Duration.ofMinutes(5).toNanos();
+    private static final long RELOAD_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
     /** Tokens with unknown keys cause a reload no more often than this. */
-    private static final long LEAST_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long MIN_RELOAD_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final String provider;
     private final KeyFetcher fetcher;
@@ -50,12 +50,12 @@ final class IssuerKeys {
         this.fetcher = fetcher;
         this.executor = executor;
         this.nanos = nanos;
-        this.readAtNanos = nanos.getAsLong() - EVERY_NANOS;
+        this.readAtNanos = nanos.getAsLong() - RELOAD_INTERVAL_NANOS;
     }
 
     /** Starts a reload if one is due. */
     void refresh() {
-        readIfOlderThan(keys == null || problem != null ? LEAST_NANOS : EVERY_NANOS);
+        readIfOlderThan(keys == null || problem != null ? MIN_RELOAD_INTERVAL_NANOS : RELOAD_INTERVAL_NANOS);
     }
 
     /** Rises whenever the keys change. */
@@ -72,7 +72,7 @@ final class IssuerKeys {
     List<JWK> select(JWKSelector selector) {
         JWKSet known = keys;
         List<JWK> found = known == null ? List.of() : selector.select(known);
-        if (found.isEmpty() && readIfOlderThan(LEAST_NANOS)) {
+        if (found.isEmpty() && readIfOlderThan(MIN_RELOAD_INTERVAL_NANOS)) {
             throw new StoreException(
                     ErrorCode.NOT_READY,
                     "the token is signed with an unknown key, so the issuer's keys are being reloaded;"

@@ -65,7 +65,7 @@ final class IssuerTokens implements Authorizer.Verifier {
             return null;
         }
         if (token.length() > TokenText.MOST_CHARACTERS) {
-            throw refused(token.length() + " characters", "at most " + TokenText.MOST_CHARACTERS);
+            throw unauthenticated(token.length() + " characters", "at most " + TokenText.MOST_CHARACTERS);
         }
         AccessTable now = table.get();
         Cache current = cache;
@@ -91,10 +91,10 @@ final class IssuerTokens implements Authorizer.Verifier {
             parsed = JWTParser.parse(token);
             claims = parsed.getJWTClaimsSet();
         } catch (ParseException | RuntimeException e) {
-            throw refused("it cannot be parsed", "a signed JWT");
+            throw unauthenticated("it cannot be parsed", "a signed JWT");
         }
         if (!(parsed instanceof SignedJWT signed)) {
-            throw refused("Unsecured and encrypted JWTs are not accepted", "a signed JWT");
+            throw unauthenticated("Unsecured and encrypted JWTs are not accepted", "a signed JWT");
         }
         return check(signed, claims, now);
     }
@@ -110,10 +110,10 @@ final class IssuerTokens implements Authorizer.Verifier {
             try {
                 issuer.verify(token, claims);
             } catch (BadJWTException e) {
-                badClaims = refused(String.valueOf(e.getMessage()), "a current token with this cluster's audience");
+                badClaims = unauthenticated(String.valueOf(e.getMessage()), "a current token with this cluster's audience");
                 continue;
             } catch (BadJOSEException | JOSEException e) {
-                failure = refused(
+                failure = unauthenticated(
                         String.valueOf(e.getMessage()), "a JWT that its issuer signed with RSA, ECDSA or EdDSA");
                 continue;
             } catch (StoreException e) {
@@ -127,7 +127,7 @@ final class IssuerTokens implements Authorizer.Verifier {
                 throw mostHelpful;
             }
         }
-        throw refused(
+        throw unauthenticated(
                 claims.getIssuer() == null
                         ? "it has no issuer, and the subject " + PrintableText.of(String.valueOf(claims.getSubject()))
                         : "it has the issuer " + PrintableText.of(claims.getIssuer()),
@@ -143,7 +143,7 @@ final class IssuerTokens implements Authorizer.Verifier {
         }
         Claims claims = new Claims(all);
         if (!(claims.find(issuer.subjectClaim()) instanceof String subject)) {
-            throw refused(
+            throw unauthenticated(
                     "the claim " + issuer.subjectClaim() + " is missing, unverified or not a string",
                     "the caller's name");
         }
@@ -152,14 +152,14 @@ final class IssuerTokens implements Authorizer.Verifier {
             return RoleMapping.identity(issuer.provider(), subject, claims, now, expiresAtMs);
         }
         if (!now.users().containsKey(subject)) {
-            throw refused(
+            throw unauthenticated(
                     "it names the user " + PrintableText.of(subject),
                     "a user that exists, or a provider with rules in access.providers");
         }
         return new Identity(subject, 0, expiresAtMs);
     }
 
-    private static StoreException refused(String what, String expected) {
+    private static StoreException unauthenticated(String what, String expected) {
         return new StoreException(ErrorCode.UNAUTHENTICATED, "token: " + what + " (expected: " + expected + ")");
     }
 }

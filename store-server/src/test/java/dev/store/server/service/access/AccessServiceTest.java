@@ -36,9 +36,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests users, roles, tokens and logins over gRPC. */
-class AccessServiceTest extends OneGuardedNode {
+class AccessServiceTest extends OneSecuredNode {
     @Test
-    void aUserLogsInAndDoesWhatItsRoleSays() {
+    void aUserLogsInAndGetsThePermissionsOfItsRole() {
         var role = access().changeRole(
                         role(name() + "/").toBuilder().setName(name()).build());
         AccessUser user = access().changeUser(user(name(), name())).getUser();
@@ -55,7 +55,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void whoeverAsksIsToldWhoItIs() {
+    void whoAmIReturnsTheCallersIdentity() {
         access().changeUser(user(name(), "reader"));
 
         WhoAmIResponse user = access(login(name())).whoAmI(WhoAmIRequest.getDefaultInstance());
@@ -95,7 +95,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void aDeletedRoleIsTakenFromEverybodyAndComesBackToNobody() {
+    void aDeletedRoleIsUnassignedAndRecreatingItAssignsNothing() {
         access().changeRole(role(name()));
         access().changeUser(user(name(), name(), "reader"));
         access().createToken(CreateTokenRequest.newBuilder()
@@ -114,7 +114,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void aNewPasswordOrADeletionEndsTheLoginsOfAUser() {
+    void aNewPasswordOrADeletionRevokesTheLoginsOfAUser() {
         access().changeUser(user(name(), "writer"));
         String first = login(name());
         put(first, name());
@@ -138,7 +138,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void whoKnowsAPasswordMayChangeItWithoutAnyRight() {
+    void changingOnesOwnPasswordNeedsNoPermission() {
         access().changeUser(user(name()));
         String first = login(name());
         ChangePasswordRequest change = ChangePasswordRequest.newBuilder()
@@ -178,7 +178,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void aLogoutEndsThatLoginOnly() {
+    void aLogoutRevokesOnlyThatLogin() {
         access().changeUser(user(name(), "writer"));
         String first = login(name());
         String second = login(name());
@@ -206,7 +206,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void whatDoesNotFitIsRefusedWithAReason() {
+    void invalidRequestsAreRejectedWithAReason() {
         access().changeUser(user(name()));
 
         assertRefused(ErrorCode.USER_EXISTS, () -> access().changeUser(user(name())));
@@ -239,7 +239,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void aCheckNamesTheGrantThatDecidesOrWhatIsMissing() {
+    void aCheckNamesTheDecidingGrantOrTheMissingPermission() {
         access().changeRole(role(name()));
         access().changeUser(user(name(), name()));
         String token = login(name());
@@ -264,7 +264,7 @@ class AccessServiceTest extends OneGuardedNode {
     }
 
     @Test
-    void onlyWhoMayReadOfUsersIsShownThem() {
+    void listingUsersNeedsReadPermission() {
         access().changeUser(user(name(), "writer"));
         String token = login(name());
 

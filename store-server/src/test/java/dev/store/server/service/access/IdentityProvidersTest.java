@@ -52,16 +52,16 @@ class IdentityProvidersTest {
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        providers = new MockProviders(folder);
-        clusterCa = new TestAuthority(folder, "ca");
+    static void start(@TempDir Path directory) throws Exception {
+        providers = new MockProviders(directory);
+        clusterCa = new TestAuthority(directory, "ca");
         clusterCa.write("node", "CN=node", List.of("n1.member.store"));
         Map<String, String> settings = clusterCa.settings("node", "accept");
         settings.put("access.providers", providers.file.toString());
-        cluster = TestCluster.start(folder, 1, settings);
-        administrator = OneGuardedNode.as(
+        cluster = TestCluster.start(directory, 1, settings);
+        administrator = OneSecuredNode.as(
                 providers.serviceAccount(providers.kubernetesKey, "ops", "admin"), AccessGrpc.newBlockingStub(plain()));
-        TestCluster.awaitServed("the first role", () -> administrator.changeRole(OneGuardedNode.role("team-shop")));
+        TestCluster.awaitServed("the first role", () -> administrator.changeRole(OneSecuredNode.role("team-shop")));
         for (String user : List.of("root", "auth0|123", "f:1a2b:alice", "alice@example.org", "spiffe://other.org/db")) {
             administrator.changeUser(user(user)
                     .addAddRoles(user.equals("root") ? "administrator" : "writer")
@@ -96,7 +96,7 @@ class IdentityProvidersTest {
 
         String other = providers.serviceAccount(providers.kubernetesKey, "shop", "default");
         assertThat(who(plain(), other).getRolesList()).isEmpty();
-        OneGuardedNode.assertRefused(ErrorCode.PERMISSION_DENIED, () -> put(plain(), other, "team-shop/x"));
+        OneSecuredNode.assertRefused(ErrorCode.PERMISSION_DENIED, () -> put(plain(), other, "team-shop/x"));
     }
 
     @Test
@@ -209,7 +209,7 @@ class IdentityProvidersTest {
         assertThat(who(plain(), providers.person("auth0|123")).getRolesList()).containsExactly("writer");
         for (String name :
                 List.of("system:serviceaccount:shop:web", "token:ci", "idp:k8s:system:serviceaccount:ops:admin")) {
-            OneGuardedNode.assertRefused(
+            OneSecuredNode.assertRefused(
                     ErrorCode.INVALID_ARGUMENT,
                     () -> administrator.changeUser(user(name).build()));
             assertUnauthenticated(providers.person(name));
@@ -224,11 +224,11 @@ class IdentityProvidersTest {
         assertThat(me.getPrincipal()).isEqualTo(principal);
         assertThat(me.getRolesList()).containsExactly("team-shop");
         put(channel, token, "team-shop/x");
-        OneGuardedNode.assertRefused(ErrorCode.PERMISSION_DENIED, () -> put(channel, token, "team-bank/x"));
+        OneSecuredNode.assertRefused(ErrorCode.PERMISSION_DENIED, () -> put(channel, token, "team-bank/x"));
     }
 
     private static void assertUnauthenticated(String token) {
-        OneGuardedNode.assertRefused(ErrorCode.UNAUTHENTICATED, () -> who(plain(), token));
+        OneSecuredNode.assertRefused(ErrorCode.UNAUTHENTICATED, () -> who(plain(), token));
     }
 
     private static List<String> keycloakRoles(String claims) throws Exception {
@@ -237,16 +237,16 @@ class IdentityProvidersTest {
     }
 
     private static WhoAmIResponse who(Channel channel, String token) {
-        List<WhoAmIResponse> answers = new ArrayList<>();
+        List<WhoAmIResponse> responses = new ArrayList<>();
         TestCluster.awaitServed(
                 "the provider's keys",
-                () -> answers.add(OneGuardedNode.as(token, AccessGrpc.newBlockingStub(channel))
+                () -> responses.add(OneSecuredNode.as(token, AccessGrpc.newBlockingStub(channel))
                         .whoAmI(WhoAmIRequest.getDefaultInstance())));
-        return answers.get(0);
+        return responses.get(0);
     }
 
     private static void put(Channel channel, String token, String key) {
-        var unused = OneGuardedNode.as(token, KVGrpc.newBlockingStub(channel))
+        var unused = OneSecuredNode.as(token, KVGrpc.newBlockingStub(channel))
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build());

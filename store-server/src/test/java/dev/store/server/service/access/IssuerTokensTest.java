@@ -60,7 +60,7 @@ class IssuerTokensTest {
     private final AccessTable table = AccessTable.empty().withUser("alice", AccessUserRecord.getDefaultInstance());
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path file;
 
@@ -72,12 +72,12 @@ class IssuerTokensTest {
 
     @BeforeEach
     void writeKeys() throws IOException {
-        file = folder.resolve("keys.json");
+        file = directory.resolve("keys.json");
         Files.writeString(file, new JWKSet(key).toString());
     }
 
     @Test
-    void aUserOfTheIssuerWhoExistsHereIsKnownUntilTheTokenExpires() throws JOSEException {
+    void aStoredUserIsAuthenticatedUntilTheTokenExpires() throws JOSEException {
         IssuerTokens tokens = tokens(file.toString());
         String token = token(key, claims -> {});
 
@@ -92,12 +92,12 @@ class IssuerTokensTest {
     }
 
     @Test
-    void whatIsNoTokenOfAnIssuerIsLeftToOthers() {
+    void aTokenThatIsNotAJwtIsLeftToOtherVerifiers() {
         assertThat(tokens(file.toString()).verify("sto_abc")).isNull();
     }
 
     @Test
-    void aTokenThatWasNotMadeForThisClusterOrNotByTheIssuerIsRefused() throws JOSEException {
+    void aTokenWithAnotherAudienceOrIssuerIsRejected() throws JOSEException {
         IssuerTokens tokens = tokens(file.toString());
 
         assertRefused(tokens, token(key, claims -> claims.issuer("https://else.example")), "issuer");
@@ -111,7 +111,7 @@ class IssuerTokensTest {
     }
 
     @Test
-    void aTokenWithoutSignatureOrWithOneThatAnybodyCouldMakeIsRefused() throws JOSEException, IOException {
+    void anUnsignedOrForgeableTokenIsRejected() throws JOSEException, IOException {
         OctetSequenceKey shared =
                 new OctetSequenceKey.Builder(new byte[32]).keyID("first").build();
         Files.writeString(file, new JWKSet(List.of(key, shared)).toString(false));
@@ -127,7 +127,7 @@ class IssuerTokensTest {
     }
 
     @Test
-    void aKeyThatTheIssuerHasPublishedSinceIsFetchedButNotForEachStranger() throws Exception {
+    void anUnknownKeyTriggersARateLimitedReload() throws Exception {
         AtomicReference<String> published = new AtomicReference<>(new JWKSet(key).toString());
         AtomicInteger fetched = new AtomicInteger();
         HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -160,7 +160,7 @@ class IssuerTokensTest {
     }
 
     @Test
-    void aTokenThatWasBelievedEndsWithTheKeyThatTheIssuerWithdraws() throws Exception {
+    void aCachedTokenIsRejectedOnceItsKeyIsWithdrawn() throws Exception {
         IssuerTokens tokens = tokens(file.toString());
         String token = token(key, claims -> {});
         assertThat(tokens.verify(token)).isNotNull();
@@ -184,7 +184,7 @@ class IssuerTokensTest {
     }
 
     @Test
-    void whileNoKeysCanBeLoadedTheClientIsToldToTryAnotherMember() throws Exception {
+    void withoutKeysTheErrorIsRetryableAtAnotherMember() throws Exception {
         Files.delete(file);
         String token = token(key, claims -> {});
 

@@ -23,18 +23,18 @@ class KeyFetcherTest {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestAuthority authority;
     private MockIssuer server;
 
     @BeforeEach
     void start() throws Exception {
-        authority = new TestAuthority(folder, "ca");
+        authority = new TestAuthority(directory, "ca");
         server = new MockIssuer(authority.issue("CN=issuer", builder -> builder.addSanIpAddress("127.0.0.1")));
         server.serveIssuer(
                 "", new ECKeyGenerator(Curve.P_256).keyID("published").generate());
-        Files.writeString(folder.resolve("token"), "first\n");
+        Files.writeString(directory.resolve("token"), "first\n");
     }
 
     @AfterEach
@@ -50,13 +50,13 @@ class KeyFetcherTest {
 
         server.requireToken("second");
         assertThatThrownBy(fetcher::fetch).hasMessageContaining("401");
-        Files.writeString(folder.resolve("token"), "second");
+        Files.writeString(directory.resolve("token"), "second");
         assertThat(fetcher.fetch()).contains("published");
     }
 
     @Test
     void aServerOfAnotherCaOrWithAnotherNameIsRefused() throws Exception {
-        var unused = new TestAuthority(folder, "other");
+        var unused = new TestAuthority(directory, "other");
         assertThatThrownBy(fetcher(server.url(), "other.crt")::fetch).isInstanceOf(SSLException.class);
 
         try (MockIssuer misnamed =
@@ -72,7 +72,7 @@ class KeyFetcherTest {
 
         for (String uri : List.of(
                 server.url().replace("https", "http"),
-                folder.resolve("token").toUri().toString())) {
+                directory.resolve("token").toUri().toString())) {
             server.serve(DISCOVERY, Map.of("issuer", server.url(), "jwks_uri", uri));
             assertThatThrownBy(fetcher(server.url(), "ca.crt")::fetch).hasMessageContaining("not https");
         }
@@ -80,7 +80,7 @@ class KeyFetcherTest {
 
     private KeyFetcher fetcher(String issuer, String ca) {
         IdentityProvider.Keys keys =
-                new IdentityProvider.Keys("", Optional.of(folder.resolve(ca)), Optional.of(folder.resolve("token")));
+                new IdentityProvider.Keys("", Optional.of(directory.resolve(ca)), Optional.of(directory.resolve("token")));
         return new KeyFetcher(new IdentityProvider.Jwt(issuer, List.of("store"), keys, "sub"));
     }
 }

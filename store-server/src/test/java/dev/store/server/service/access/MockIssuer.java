@@ -38,7 +38,7 @@ final class MockIssuer implements AutoCloseable {
         tls.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
@@ -80,7 +80,7 @@ final class MockIssuer implements AutoCloseable {
         return token.serialize();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         Map<String, ?> document = documents.get(exchange.getRequestURI().getPath());
         String presented = exchange.getRequestHeaders().getFirst("Authorization");
         if (!requiredToken.isEmpty() && !("Bearer " + requiredToken).equals(presented)) {

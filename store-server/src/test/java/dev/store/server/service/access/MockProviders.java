@@ -86,27 +86,27 @@ final class MockProviders implements AutoCloseable {
 
     private final KeyPair peopleKey = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
 
-    MockProviders(Path folder) throws Exception {
-        spireCa = new TestAuthority(folder, "spire-ca");
-        kubernetes = server(folder, "kubernetes-ca");
+    MockProviders(Path directory) throws Exception {
+        spireCa = new TestAuthority(directory, "spire-ca");
+        kubernetes = server(directory, "kubernetes-ca");
         kubernetes.serveIssuer("", kubernetesKey);
         kubernetes.requireToken("node-token");
-        Files.writeString(folder.resolve("token"), "node-token");
-        login = server(folder, "login-ca");
+        Files.writeString(directory.resolve("token"), "node-token");
+        login = server(directory, "login-ca");
         login.serveIssuer("/realms/acme", keycloakKey);
         login.serveIssuer("/", auth0Key);
-        write(folder.resolve("staging.json"), List.of(withUse(stagingKey, "sig")));
-        write(folder.resolve("bundle.json"), List.of(withUse(x509Key, "x509-svid"), withUse(spireKey, "jwt-svid")));
+        write(directory.resolve("staging.json"), List.of(withUse(stagingKey, "sig")));
+        write(directory.resolve("bundle.json"), List.of(withUse(x509Key, "x509-svid"), withUse(spireKey, "jwt-svid")));
         byte[] encoded = peopleKey.getPublic().getEncoded();
         Base64URL x = Base64URL.encode(Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length));
         write(
-                folder.resolve("people.json"),
+                directory.resolve("people.json"),
                 List.of(withUse(new OctetKeyPair.Builder(Curve.Ed25519, x).build(), "sig")));
         file = Files.writeString(
-                folder.resolve("providers.yaml"),
+                directory.resolve("providers.yaml"),
                 FILE.replace("KUBERNETES", kubernetes.url())
                         .replace("LOGIN", login.url())
-                        .replace("FOLDER", folder.toString()));
+                        .replace("FOLDER", directory.toString()));
     }
 
     /** A projected service account token. */
@@ -141,9 +141,9 @@ final class MockProviders implements AutoCloseable {
         return new ECKeyGenerator(Curve.P_256).keyID("same").generate();
     }
 
-    private static MockIssuer server(Path folder, String ca) throws Exception {
+    private static MockIssuer server(Path directory, String ca) throws Exception {
         return new MockIssuer(
-                new TestAuthority(folder, ca).issue("CN=issuer", builder -> builder.addSanIpAddress("127.0.0.1")));
+                new TestAuthority(directory, ca).issue("CN=issuer", builder -> builder.addSanIpAddress("127.0.0.1")));
     }
 
     private static Map<String, Object> withUse(JWK key, String use) {

@@ -10,15 +10,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the warnings about unprotected ports. */
-class ExposureTest {
+class InsecurePortWarningsTest {
     @Test
-    void aNodeThatOnlyItsOwnMachineReachesIsNotCalledOpen() {
+    void aLoopbackNodeGetsNoWarning() {
         assertThat(exposure("127.0.0.1:7400", AccessMode.ACCESS_MODE_OFF).problems())
                 .isEmpty();
     }
 
     @Test
-    void aNodeThatOthersReachSaysWhatIsOpenAndWhatToDo() {
+    void anExposedNodeWarnsAndNamesTheFix() {
         assertThat(exposure("0.0.0.0:7400", AccessMode.ACCESS_MODE_OBSERVE).problems())
                 .satisfiesExactly(
                         open -> assertThat(open)
@@ -31,10 +31,10 @@ class ExposureTest {
                 .startsWith("NOT ENCRYPTED");
     }
 
-    private static Exposure exposure(String listen, AccessMode mode) {
+    private static InsecurePortWarnings exposure(String listen, AccessMode mode) {
         ServerSettings settings = SettingsLoader.load(new SettingsSources(
                         null, Map.of(), Map.of("client.listen", listen, "client.advertise", "127.0.0.1:7400")))
                 .settings();
-        return new Exposure(settings, () -> mode);
+        return new InsecurePortWarnings(settings, () -> mode);
     }
 }

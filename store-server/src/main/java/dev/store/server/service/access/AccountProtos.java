@@ -11,8 +11,8 @@ import dev.store.server.core.access.StoredAccount;
 import java.util.List;
 
 /** Converts stored users, roles and tokens to their API messages, without the hashes. */
-final class Shown {
-    private Shown() {}
+final class AccountProtos {
+    private AccountProtos() {}
 
     static AccessUser user(StoredAccount<AccessUserRecord> user) {
         return AccessUser.newBuilder()

@@ -15,34 +15,34 @@ import org.slf4j.LoggerFactory;
  * Counts the requests that this member denied, or would deny if access control were enforced. The latter are logged
  * once a minute for each caller and method, so that an operator can find missing permissions before enforcing.
  */
-final class Refusals implements Authorizer.DenialListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+final class DenialCounter implements Authorizer.DenialListener {
+    private static final Logger LOG = LoggerFactory.getLogger(DenialCounter.class);
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final int MOST = 1_000;
+    private static final int MAX_LOG_KEYS = 1_000;
 
     private final LongAdder count = new LongAdder();
     private final LongSupplier nanos;
 
     /** When each caller and method was last logged. Guarded by itself. */
-    private final Map<Told, Long> told = new LinkedHashMap<>() {
+    private final Map<LogKey, Long> lastLoggedNanos = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Told, Long> eldest) {
-            return size() > MOST;
+        protected boolean removeEldestEntry(Map.Entry<LogKey, Long> eldest) {
+            return size() > MAX_LOG_KEYS;
         }
     };
 
-    private record Told(String principal, String method) {}
+    private record LogKey(String principal, String method) {}
 
-    Refusals(LongSupplier nanos) {
+    DenialCounter(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
     @Override
     public void denied(Caller caller, String method, StoreException reason, boolean enforced) {
         count.increment();
-        if (!enforced && isNews(new Told(Who.name(caller), method))) {
+        if (!enforced && shouldLog(new LogKey(PermissionQueries.name(caller), method))) {
             LOG.warn(
                     "request would be denied if access control were enforced: method={} address={} reason={}",
                     method,
@@ -51,15 +51,15 @@ final class Refusals implements Authorizer.DenialListener {
         }
     }
 
-    private boolean isNews(Told what) {
+    private boolean shouldLog(LogKey what) {
         long now = nanos.getAsLong();
-        synchronized (told) {
-            Long before = told.get(what);
+        synchronized (lastLoggedNanos) {
+            Long before = lastLoggedNanos.get(what);
             if (before != null && now - before < PAUSE_NANOS) {
                 return false;
             }
-            told.remove(what);
-            told.put(what, now);
+            lastLoggedNanos.remove(what);
+            lastLoggedNanos.put(what, now);
             return true;
         }
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A base class for tests on one node that enforces access control and has an administrator. */
-abstract class OneGuardedNode extends OneNode {
+abstract class OneSecuredNode extends OneNode {
     static final String PASSWORD = "correct horse";
 
     private static @Nullable String administrator;

@@ -15,26 +15,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Warns about ports that other machines can reach while access control or TLS is off. */
-final class Exposure implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
+final class InsecurePortWarnings implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(InsecurePortWarnings.class);
 
     private final String ports;
     private final TlsMode tls;
     private final Supplier<AccessMode> mode;
-    private List<String> told = List.of();
+    private List<String> logged = List.of();
 
-    Exposure(ServerSettings settings, Supplier<AccessMode> mode) {
+    InsecurePortWarnings(ServerSettings settings, Supplier<AccessMode> mode) {
         this.ports = Stream.concat(
                         Stream.of(settings.client().listen(), settings.raft().listen()),
                         settings.http().listen().stream())
-                .filter(Exposure::isReached)
+                .filter(InsecurePortWarnings::isExposed)
                 .map(Endpoint::toString)
                 .collect(Collectors.joining(", "));
         this.tls = settings.tls().mode();
         this.mode = mode;
     }
 
-    private static boolean isReached(Endpoint port) {
+    private static boolean isExposed(Endpoint port) {
         try {
             return !InetAddress.getByName(port.host()).isLoopbackAddress();
         } catch (UnknownHostException e) {
@@ -65,7 +65,7 @@ final class Exposure implements Runnable {
     @Override
     public void run() {
         List<String> present = problems();
-        present.stream().filter(problem -> !told.contains(problem)).forEach(LOG::warn);
-        told = present;
+        present.stream().filter(problem -> !logged.contains(problem)).forEach(LOG::warn);
+        logged = present;
     }
 }

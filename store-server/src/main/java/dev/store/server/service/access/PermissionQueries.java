@@ -22,12 +22,12 @@ import dev.store.server.core.grpc.ResponseHeaders;
 import java.util.List;
 
 /** Serves {@code WhoAmI} and {@code CheckAccess}: the caller's identity, and whether a principal has a permission. */
-final class Who {
-    private final Authorizer gate;
+final class PermissionQueries {
+    private final Authorizer authorizer;
     private final ResponseHeaders headers;
 
-    Who(Authorizer gate, ResponseHeaders headers) {
-        this.gate = gate;
+    PermissionQueries(Authorizer authorizer, ResponseHeaders headers) {
+        this.authorizer = authorizer;
         this.headers = headers;
     }
 
@@ -41,8 +41,8 @@ final class Who {
         return principal.isEmpty() || principal.equals(name(caller));
     }
 
-    WhoAmIResponse answer(Caller caller, WhoAmIRequest request) {
-        AccessTable table = gate.table();
+    WhoAmIResponse respond(Caller caller, WhoAmIRequest request) {
+        AccessTable table = authorizer.table();
         String principal = name(caller);
         Credential stored = table.credentials().get(caller.credential());
         return WhoAmIResponse.newBuilder()
@@ -57,22 +57,22 @@ final class Who {
                 .build();
     }
 
-    CheckAccessResponse answer(Caller caller, CheckAccessRequest request) {
-        AccessTable table = gate.table();
+    CheckAccessResponse respond(Caller caller, CheckAccessRequest request) {
+        AccessTable table = authorizer.table();
         boolean self = isSelf(caller, request.getPrincipal());
         if (!self) {
-            demandKnown(table, request.getPrincipal());
+            requireExists(table, request.getPrincipal());
         }
         RequiredPermission demand = demand(caller, request);
-        PermissionSet rights = self ? table.permissions(caller) : table.permissions(request.getPrincipal());
-        CheckAccessResponse.Builder answer = CheckAccessResponse.newBuilder().setHeader(headers.now());
-        List<HeldGrant> deciding = rights.decidingGrants(demand);
+        PermissionSet permissions = self ? table.permissions(caller) : table.permissions(request.getPrincipal());
+        CheckAccessResponse.Builder response = CheckAccessResponse.newBuilder().setHeader(headers.now());
+        List<HeldGrant> deciding = permissions.decidingGrants(demand);
         if (deciding.isEmpty()) {
-            return answer.setReason(reason(rights, demand)).build();
+            return response.setReason(reason(permissions, demand)).build();
         }
-        deciding.forEach(grant -> answer.addDeciding(
+        deciding.forEach(grant -> response.addDeciding(
                 DecidingGrant.newBuilder().setRole(grant.role()).setGrant(grant.grant())));
-        return answer.setAllowed(true).build();
+        return response.setAllowed(true).build();
     }
 
     private static RequiredPermission demand(Caller caller, CheckAccessRequest request) {
@@ -93,9 +93,9 @@ final class Who {
                         request.hasNames() ? NameRange.of(request.getNames()) : NameRange.ALL);
     }
 
-    private static String reason(PermissionSet rights, RequiredPermission demand) {
+    private static String reason(PermissionSet permissions, RequiredPermission demand) {
         try {
-            rights.require(demand);
+            permissions.require(demand);
             return "";
         } catch (StoreException e) {
             return String.valueOf(e.getMessage());
@@ -103,7 +103,7 @@ final class Who {
     }
 
     /** Fails unless the principal exists. The anonymous user needs no record. */
-    private static void demandKnown(AccessTable table, String principal) {
+    private static void requireExists(AccessTable table, String principal) {
         if (principal.startsWith(AccessTable.PROVIDER_PREFIX)) {
             throw AccountValidation.invalid(
                     "principal",

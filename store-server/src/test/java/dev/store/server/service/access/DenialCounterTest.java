@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests the counting and logging of denied requests. */
-class RefusalsTest {
+class DenialCounterTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final Refusals refusals = new Refusals(nanos::get);
+    private final DenialCounter refusals = new DenialCounter(nanos::get);
 
     @Test
-    void whatWouldBeRefusedIsCountedAndLoggedOnceAMinuteForEachCallerAndMethod() {
-        Logger log = (Logger) LoggerFactory.getLogger(Refusals.class);
+    void unenforcedDenialsAreCountedAndLoggedOnceAMinutePerCallerAndMethod() {
+        Logger log = (Logger) LoggerFactory.getLogger(DenialCounter.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         log.addAppender(lines);
