@@ -58,11 +58,11 @@ record AuditLine(
     }
 
     static AuditLine refused(Event event, Caller caller, String method, String reason) {
-        return new AuditLine(Instant.now(), event, caller, method, "refused", null, 0, cut(reason));
+        return new AuditLine(Instant.now(), event, caller, method, "refused", null, 0, truncate(reason));
     }
 
     String principal() {
-        return caller.principal().isEmpty() ? AccessTable.ANONYMOUS : cut(caller.principal());
+        return caller.principal().isEmpty() ? AccessTable.ANONYMOUS : truncate(caller.principal());
     }
 
     /** The line, including its line break. */
@@ -84,7 +84,7 @@ record AuditLine(
                 json.writeNumberField("revision", revision);
             }
             if (!reason.isEmpty()) {
-                json.writeStringField("reason", cut(reason));
+                json.writeStringField("reason", truncate(reason));
             }
         });
     }
@@ -93,16 +93,16 @@ record AuditLine(
     private void writeMethod(JsonGenerator json) throws IOException {
         String route = caller.route();
         boolean translated = !route.isEmpty() && !caller.via().equals(Caller.ETCD);
-        json.writeStringField("method", cut(translated ? route : method));
+        json.writeStringField("method", truncate(translated ? route : method));
         if (!route.isEmpty()) {
-            json.writeStringField("route", cut(route));
+            json.writeStringField("route", truncate(route));
         }
         if (translated && !method.equals(route)) {
-            json.writeStringField("rpc", cut(method));
+            json.writeStringField("rpc", truncate(method));
         }
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         return text.substring(0, Math.min(text.length(), MAX_CHARACTERS));
     }
 }

@@ -24,7 +24,7 @@ final class AuditLog implements AutoCloseable {
     /** Lines are dropped when this many are queued. Administrative actions are dropped only at twice this number. */
     static final int QUEUE = 10_000;
 
-    private static final int AT_ONCE = 500;
+    private static final int BATCH_SIZE = 500;
 
     private final RotatedFile file;
     private final DenialLimiter limiter;
@@ -72,7 +72,7 @@ final class AuditLog implements AutoCloseable {
                 AuditLine first = queue.poll(200, TimeUnit.MILLISECONDS);
                 if (first != null) {
                     lines.add(first);
-                    queue.drainTo(lines, AT_ONCE - 1);
+                    queue.drainTo(lines, BATCH_SIZE - 1);
                     write(lines);
                 }
                 append(limiter.takeDueSummary());

@@ -16,7 +16,7 @@ public final class AuditModule implements ServerModule {
         AuditSettings settings = core.settings().audit();
         settings.file().ifPresent(file -> {
             DenialLimiter limiter = new DenialLimiter(settings.maxSizeBytes(), System::nanoTime);
-            ActArchive archive = new ActArchive(file, settings.maxSizeBytes(), settings.files());
+            AdminActionArchive archive = new AdminActionArchive(file, settings.maxSizeBytes(), settings.files());
             AuditLog opened = new AuditLog(
                     new RotatedFile(file, settings.maxSizeBytes(), settings.files(), archive::keepActsOf), limiter);
             opened.start();

@@ -16,9 +16,9 @@ import java.util.Set;
  * so that a field added later cannot leak a value, a password or a token.
  */
 final class RequestNames {
-    private static final int MOST_CHARACTERS = 512;
-    private static final int MOST_ITEMS = 100;
-    private static final int DEEPEST = 8;
+    private static final int MAX_CHARACTERS = 512;
+    private static final int MAX_ITEMS = 100;
+    private static final int MAX_DEPTH = 8;
 
     /** The string and bytes fields that are written. */
     private static final Set<String> NAMES = Set.of(
@@ -56,7 +56,7 @@ final class RequestNames {
 
     /** Writes the allowed fields of a request as a JSON object. */
     static void write(JsonGenerator json, Message request) throws IOException {
-        write(json, request, DEEPEST);
+        write(json, request, MAX_DEPTH);
     }
 
     /** Whether a request carries a password. */
@@ -69,15 +69,15 @@ final class RequestNames {
     private static void write(JsonGenerator json, Message message, int deep) throws IOException {
         json.writeStartObject();
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
-            FieldDescriptor what = field.getKey();
-            if (!isWritten(what, deep)) {
+            FieldDescriptor descriptor = field.getKey();
+            if (!isWritten(descriptor, deep)) {
                 continue;
             }
-            json.writeFieldName(what.getName());
-            if (what.isRepeated()) {
+            json.writeFieldName(descriptor.getName());
+            if (descriptor.isRepeated()) {
                 json.writeStartArray();
                 for (Object item :
-                        ((List<?>) field.getValue()).stream().limit(MOST_ITEMS).toList()) {
+                        ((List<?>) field.getValue()).stream().limit(MAX_ITEMS).toList()) {
                     item(json, item, deep);
                 }
                 json.writeEndArray();
@@ -106,16 +106,16 @@ final class RequestNames {
         } else if (item instanceof EnumValueDescriptor word) {
             json.writeString(word.getName());
         } else if (item instanceof ByteString bytes) {
-            json.writeString(cut(
+            json.writeString(truncate(
                     bytes.isValidUtf8()
                             ? bytes.toStringUtf8()
                             : "0x" + HexFormat.of().formatHex(bytes.toByteArray())));
         } else {
-            json.writeString(cut(String.valueOf(item)));
+            json.writeString(truncate(String.valueOf(item)));
         }
     }
 
-    private static String cut(String text) {
-        return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + "…";
+    private static String truncate(String text) {
+        return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "…";
     }
 }

@@ -74,9 +74,9 @@ final class RotatedFile implements AutoCloseable {
             return open;
         }
         close();
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null) {
-            Files.createDirectories(folder);
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null) {
+            Files.createDirectories(directory);
         }
         if (!Files.exists(file)) {
             Files.createFile(file, java.nio.file.attribute.PosixFilePermissions.asFileAttribute(OWNER));

@@ -29,10 +29,10 @@ class AuditLogTest {
             Caller.anonymous("10.0.0.1", Caller.STORE).as("alice", 7);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aLineSaysWhoDidWhatFromWhereAndNoValue() throws IOException {
+    void aLineHasPrincipalMethodAndAddressButNoValue() throws IOException {
         PutRequest put = PutRequest.newBuilder().setPut(put("app/a", "secret")).build();
 
         JsonNode line = parsed(AuditLine.done(AuditLine.Event.CHANGE, ALICE, "store.v1.KV/Put", put, 17));
@@ -61,7 +61,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aPasswordIsNoName() throws IOException {
+    void aPasswordIsNeverWritten() throws IOException {
         ChangeUserRequest change = ChangeUserRequest.newBuilder()
                 .setName("bob")
                 .setPassword("secret")
@@ -87,8 +87,8 @@ class AuditLogTest {
     }
 
     @Test
-    void aFileThatHasGrownIsPutAsideAndOnlySomeAreKept() throws IOException {
-        Path file = folder.resolve("audit.json");
+    void filesAreRotatedBySizeAndTheOldestIsDeleted() throws IOException {
+        Path file = directory.resolve("audit.json");
         try (RotatedFile rotated = new RotatedFile(file, 10, 3)) {
             for (String line : List.of("first..\n", "second.\n", "third..\n", "fourth.\n")) {
                 rotated.append(line);
@@ -96,9 +96,9 @@ class AuditLogTest {
         }
 
         assertThat(file).hasContent("fourth.");
-        assertThat(folder.resolve("audit.json.1")).hasContent("third..");
-        assertThat(folder.resolve("audit.json.2")).hasContent("second.");
-        try (Stream<Path> files = Files.list(folder)) {
+        assertThat(directory.resolve("audit.json.1")).hasContent("third..");
+        assertThat(directory.resolve("audit.json.2")).hasContent("second.");
+        try (Stream<Path> files = Files.list(directory)) {
             assertThat(files).hasSize(3).allSatisfy(kept -> assertThat(
                             PosixFilePermissions.toString(Files.getPosixFilePermissions(kept)))
                     .isEqualTo("rw-------"));
@@ -106,8 +106,8 @@ class AuditLogTest {
     }
 
     @Test
-    void whatCannotBeWrittenIsCountedAndToldOnceItCan() throws IOException {
-        Path file = folder.resolve("folder/audit.json");
+    void linesLostToWriteErrorsAreCountedAndReportedLater() throws IOException {
+        Path file = directory.resolve("folder/audit.json");
         Files.createDirectories(file);
         AuditLog log = log(file);
         log.write(List.of(line(), line()));
@@ -123,8 +123,8 @@ class AuditLogTest {
     }
 
     @Test
-    void whatComesFasterThanItIsWrittenIsCountedAndNobodyWaits() {
-        AuditLog log = log(folder.resolve("audit.json"));
+    void queueOverflowIsCountedAndNeverBlocks() {
+        AuditLog log = log(directory.resolve("audit.json"));
 
         for (int i = 0; i < AuditLog.QUEUE + 3; i++) {
             log.add(line());
@@ -136,7 +136,7 @@ class AuditLogTest {
 
     @Test
     void anActIsQueuedEvenIfOtherLinesHaveFilledTheQueue() {
-        Path file = folder.resolve("audit.json");
+        Path file = directory.resolve("audit.json");
         try (AuditLog log = log(file)) {
             for (int i = 0; i < 3 * AuditLog.QUEUE; i++) {
                 log.add(line());
@@ -151,8 +151,8 @@ class AuditLogTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void rotationKeepsEveryActOnceWhateverElseIsWritten(int files) throws IOException {
-        Path file = folder.resolve("audit.json");
-        ActArchive archive = new ActArchive(file, 4_096, files);
+        Path file = directory.resolve("audit.json");
+        AdminActionArchive archive = new AdminActionArchive(file, 4_096, files);
         try (RotatedFile rotated = new RotatedFile(file, 4_096, files, archive::keepActsOf)) {
             for (int i = 0; i < 12; i++) {
                 rotated.append(act("user" + i).text());
@@ -163,7 +163,7 @@ class AuditLogTest {
             }
         }
 
-        Path acts = folder.resolve("audit.json.acts");
+        Path acts = directory.resolve("audit.json.acts");
         assertThat(Files.readAllLines(acts)).hasSize(12).allMatch(line -> line.contains("\"name\":\"user"));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(acts)))
                 .isEqualTo("rw-------");

@@ -10,14 +10,14 @@ import java.nio.file.Path;
  * Saves the administrative actions of an audit file that rotation is about to delete, in {@code FILE.acts}. The archive
  * rotates like the audit file but holds administrative actions only, so only newer actions can push one out.
  */
-final class ActArchive {
+final class AdminActionArchive {
     private static final int BATCH_CHARACTERS = 16 << 10;
 
     private final Path archive;
     private final long maxBytes;
     private final int files;
 
-    ActArchive(Path auditFile, long maxBytes, int files) {
+    AdminActionArchive(Path auditFile, long maxBytes, int files) {
         this.archive = auditFile.resolveSibling(auditFile.getFileName() + ".acts");
         this.maxBytes = maxBytes;
         this.files = files;
