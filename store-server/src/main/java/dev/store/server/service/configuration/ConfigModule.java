@@ -10,13 +10,25 @@ import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ContentTrees;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.Records;
+import dev.store.server.service.configuration.format.ContentParser;
+import dev.store.server.service.configuration.format.JsonCache;
+import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
+import dev.store.server.service.configuration.publish.PublishValidator;
+import dev.store.server.service.configuration.publish.VersionExpiry;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigView;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.subscription.RolloutStatusCollector;
+import dev.store.server.service.configuration.subscription.SubscriberContext;
+import dev.store.server.service.configuration.subscription.Subscriptions;
 import java.time.Duration;
 import java.util.List;
 
 /** The server module for application configuration. */
 public final class ConfigModule implements ServerModule {
     /** The timeout for fetching the rollout status from another member. */
-    private static final Duration SURVEY = Duration.ofSeconds(2);
+    private static final Duration ROLLOUT_STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final Subscriptions subscriptions = new Subscriptions();
     private final ConfigView view = new ConfigView(subscriptions);
@@ -31,7 +43,7 @@ public final class ConfigModule implements ServerModule {
 
     /** Returns this module's content parser, for other modules to use. */
     public static ContentTrees trees() {
-        return (group, name, type, content) -> Content.writtenTree(new EntryName("", group, name), type, content);
+        return (group, name, type, content) -> ContentParser.verbatimTree(new EntryName("", group, name), type, content);
     }
 
     @Override
@@ -43,19 +55,19 @@ public final class ConfigModule implements ServerModule {
     public void open(ServerContext core, Ports ports) {
         ResponseHeaders headers = core.headers();
         Records records = core.records();
-        ConfigParts parts = new ConfigParts(
+        ConfigContext parts = new ConfigContext(
                 view,
                 records,
                 headers,
                 core.reads().pool(),
-                new Mutations(records),
-                new Judge(view, rules, core.authorizer()),
-                new Ages(view, core.reads(), System::currentTimeMillis),
+                new OptimisticTxnRunner(records),
+                new PublishValidator(view, rules, core.authorizer()),
+                new VersionExpiry(view, core.reads(), System::currentTimeMillis),
                 core.authorizer());
-        ReceiptSurvey survey =
-                new ReceiptSurvey(core.replica(), records, view, subscriptions, core.members()::channel, SURVEY);
-        SubscriberParts subscribers = new SubscriberParts(
-                view, subscriptions, records, headers, new JsonForms(), System::currentTimeMillis, core.quotas());
+        RolloutStatusCollector survey =
+                new RolloutStatusCollector(core.replica(), records, view, subscriptions, core.members()::channel, ROLLOUT_STATUS_TIMEOUT);
+        SubscriberContext subscribers = new SubscriberContext(
+                view, subscriptions, records, headers, new JsonCache(), System::currentTimeMillis, core.quotas());
         ports.grpc()
                 .add(new ConfigService(
                         parts, survey, subscribers, core.threads().watches()));
@@ -63,19 +75,19 @@ public final class ConfigModule implements ServerModule {
     }
 
     @Override
-    public void measure(MetricsCollector figures) {
+    public void measure(MetricsCollector metrics) {
         long entries = 0;
         long versions = 0;
         for (EntryState state : view.entries()) {
             entries += state.exists() ? 1 : 0;
             versions += state.record().getNewestVersion();
         }
-        figures.gauge("store_config_entries", "Number of configuration entries, excluding deleted ones.", entries)
+        metrics.gauge("store_config_entries", "Number of configuration entries, excluding deleted ones.", entries)
                 .gauge(
                         "store_config_versions",
                         "Sum of the newest version numbers of all configuration entries.",
                         versions);
-        subscriptions.measure(figures);
+        subscriptions.measure(metrics);
     }
 
     @Override

@@ -22,6 +22,19 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.read.BulkReads;
+import dev.store.server.service.configuration.format.ContentParser;
+import dev.store.server.service.configuration.format.JsonCache;
+import dev.store.server.service.configuration.format.LineDiff;
+import dev.store.server.service.configuration.format.PlaceholderResolver;
+import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.publish.Publication;
+import dev.store.server.service.configuration.request.ConfigPermissions;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import dev.store.server.service.configuration.state.VersionNumbers;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,11 +48,11 @@ final class ConfigReads {
     private static final int HISTORY_DEFAULT = 100;
     private static final int DIFF_CONTEXT = 3;
 
-    private final ConfigParts parts;
-    private final JsonForms json;
+    private final ConfigContext parts;
+    private final JsonCache json;
     private final BulkReads bulk;
 
-    ConfigReads(ConfigParts parts, JsonForms json) {
+    ConfigReads(ConfigContext parts, JsonCache json) {
         this.parts = parts;
         this.json = json;
         this.bulk = new BulkReads(parts.records().reads());
@@ -63,15 +76,15 @@ final class ConfigReads {
         }
         return parts.records().fresh(request.getRead()).thenCompose(revision -> {
             EntryState state = parts.view().entry(name);
-            EntryVersion meant = state == null ? null : state.meantFor(reader);
-            if (state == null || meant == null || meant.deleted()) {
-                throw Stored.notFound(name);
+            EntryVersion target = state == null ? null : state.versionFor(reader);
+            if (state == null || target == null || target.deleted()) {
+                throw ConfigKeyspaceReader.notFound(name);
             }
-            if (!request.getMetadataOnly() && !meant.held()) {
+            if (!request.getMetadataOnly() && !target.cached()) {
                 return stored(caller, request, name, reader);
             }
             ConfigEntry entry =
-                    request.getMetadataOnly() ? meant.withoutContent().entry() : meant.entry();
+                    request.getMetadataOnly() ? target.withoutContent().entry() : target.entry();
             return CompletableFuture.completedFuture(ConfigGetResponse.newBuilder()
                     // The state may be newer than the requested revision. The header then has the state's revision.
                     .setHeader(parts.headers().at(Math.max(revision, state.revision())))
@@ -85,13 +98,13 @@ final class ConfigReads {
     private CompletableFuture<ConfigGetResponse> stored(
             Caller caller, ConfigGetRequest request, EntryName name, CanaryCandidate reader) {
         return bulk.read(request.getRead(), view -> {
-            Stored stored = new Stored(view);
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             ConfigRecord record = stored.entry(name);
             ConfigEntry entry = request.getVersion() != 0
                     ? stored.version(name, request.getVersion())
-                    : meant(stored, name, record, reader);
+                    : target(stored, name, record, reader);
             if (entry == null) {
-                throw Stored.notFound(name);
+                throw ConfigKeyspaceReader.notFound(name);
             }
             if (request.getResolve()) {
                 entry = resolved(stored, name, entry, reader, caller);
@@ -111,25 +124,25 @@ final class ConfigReads {
         });
     }
 
-    private static @Nullable ConfigEntry meant(Stored stored, EntryName name, ConfigRecord record, CanaryCandidate reader) {
-        long number = stored.meantFor(name, record, reader);
+    private static @Nullable ConfigEntry target(ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, CanaryCandidate reader) {
+        long number = stored.versionFor(name, record, reader);
         return number == 0 ? null : stored.version(name, number);
     }
 
     /** Resolves placeholders with the reader's permissions, which may be narrower than the author's. */
-    private ConfigEntry resolved(Stored stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
-        Placeholders placeholders = new Placeholders(name.namespace(), other -> {
+    private ConfigEntry resolved(ConfigKeyspaceReader stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
+        PlaceholderResolver placeholders = new PlaceholderResolver(name.namespace(), other -> {
             // Check before the lookup, so that the error does not reveal whether the entry exists.
-            parts.gate().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigRules.toRead(other));
+            parts.authorizer().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigPermissions.readPermission(other));
             ConfigRecord record = stored.find(other).orElse(null);
-            return record == null ? null : meant(stored, other, record, reader);
+            return record == null ? null : target(stored, other, record, reader);
         });
         ByteString content = ByteString.copyFromUtf8(
                 placeholders.resolve(name, entry.getType(), entry.getContent().toStringUtf8()));
         return entry.toBuilder()
                 .setContent(content)
                 .setSizeBytes(content.size())
-                .setChecksum(Release.sha256(content))
+                .setChecksum(Publication.sha256(content))
                 .build();
     }
 
@@ -152,7 +165,7 @@ final class ConfigReads {
             ReadOptions.Builder read = request.getRead().toBuilder();
             read.setAtLeastRevision(Math.max(read.getAtLeastRevision(), request.getRevision()));
             return bulk.read(read.build(), view -> {
-                Stored stored = new Stored(view, request.getRevision());
+                ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view, request.getRevision());
                 StoredPage page = new StoredPage(request, first, after, limit);
                 return page.read(stored)
                         .setHeader(parts.headers().at(stored.revision()))
@@ -162,7 +175,7 @@ final class ConfigReads {
         return parts.records().fresh(request.getRead()).thenApply(fresh -> {
             ConfigListResponse.Builder response = ConfigListResponse.newBuilder();
             // Read all entries at one revision. This blocks updates to the view, but a page is short.
-            parts.view().whileStill(revision -> {
+            parts.view().withStableState(revision -> {
                 response.setHeader(parts.headers().at(Math.max(fresh, revision)));
                 boolean later = after != null && after.compareTo(first) >= 0;
                 EntryName from = later && after != null ? after : first;
@@ -207,9 +220,9 @@ final class ConfigReads {
 
     CompletableFuture<ConfigSearchResponse> search(Caller caller, ConfigSearchRequest request) {
         String namespace = caller.namespace();
-        Search search = new Search(request, System::nanoTime);
+        ContentSearch search = new ContentSearch(request, System::nanoTime);
         return bulk.read(request.getRead(), view -> {
-            Stored stored = new Stored(view);
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             return search.run(stored, namespace).toBuilder()
                     .setHeader(parts.headers().at(stored.revision()))
                     .build();
@@ -221,7 +234,7 @@ final class ConfigReads {
         ConfigRequests.notNegative("before_version", request.getBeforeVersion());
         int limit = ConfigRequests.page(request.getLimit(), HISTORY_DEFAULT);
         return bulk.read(request.getRead(), view -> {
-            Stored stored = new Stored(view);
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             ConfigRecord record = stored.entry(name);
             VersionNumbers numbers = VersionNumbers.of(record);
             long last = request.getBeforeVersion() == 0
@@ -257,21 +270,21 @@ final class ConfigReads {
         if (request.hasContent() && request.getToVersion() != 0) {
             throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "0 when content is set");
         }
-        return bulk.read(request.getRead(), view -> diff(request, name, new Stored(view)));
+        return bulk.read(request.getRead(), view -> diff(request, name, new ConfigKeyspaceReader(view)));
     }
 
-    private ConfigDiffResponse diff(ConfigDiffRequest request, EntryName name, Stored stored) {
+    private ConfigDiffResponse diff(ConfigDiffRequest request, EntryName name, ConfigKeyspaceReader stored) {
         ConfigRecord record =
                 request.hasContent() ? stored.find(name).orElse(ConfigRecord.getDefaultInstance()) : stored.entry(name);
         long newest = record.getNewestVersion();
         long to = request.hasContent() ? 0 : request.getToVersion() == 0 ? newest : request.getToVersion();
         if (to == 0 && !request.hasContent()) {
             // The entry has only a canary version so far.
-            throw Stored.notFound(name);
+            throw ConfigKeyspaceReader.notFound(name);
         }
         long from = request.getFromVersion() != 0
                 ? request.getFromVersion()
-                : request.hasContent() ? newest : stored.inForceBefore(name, record, to);
+                : request.hasContent() ? newest : stored.previousStableVersion(name, record, to);
         String after = request.hasContent()
                 ? text(request.getContent())
                 : stored.version(name, to).getContent().toStringUtf8();
@@ -297,8 +310,8 @@ final class ConfigReads {
             throw ConfigRequests.tooLarge("content", content.size() + " bytes", Limits.CONFIG_CONTENT_BYTES);
         }
         try {
-            return Content.utf8(content);
-        } catch (Content.Malformed e) {
+            return ContentParser.utf8(content);
+        } catch (ContentParser.Malformed e) {
             throw new StoreException(
                     ErrorCode.CONTENT_MALFORMED, "content: " + e.getMessage() + " (expected: UTF-8)", Map.of(), null);
         }

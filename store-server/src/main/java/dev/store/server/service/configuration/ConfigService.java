@@ -19,6 +19,22 @@ import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.service.configuration.publish.CanaryChanges;
+import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.publish.ConfigDeletionChange;
+import dev.store.server.service.configuration.publish.DryRun;
+import dev.store.server.service.configuration.publish.Publication;
+import dev.store.server.service.configuration.publish.Retentions;
+import dev.store.server.service.configuration.publish.Rollback;
+import dev.store.server.service.configuration.publish.SchemaChanges;
+import dev.store.server.service.configuration.request.ConfigPermissions;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import dev.store.server.service.configuration.subscription.ConfigStream;
+import dev.store.server.service.configuration.subscription.RolloutStatusCollector;
+import dev.store.server.service.configuration.subscription.SubscriberContext;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -29,13 +45,13 @@ import java.util.concurrent.Executor;
 
 /** The {@code store.v1.Config} service: validates requests and dispatches them. */
 final class ConfigService implements BindableService {
-    private final ConfigParts parts;
+    private final ConfigContext parts;
     private final ConfigReads reads;
     private final SchemaChanges schemas;
-    private final GrayChanges grays;
+    private final CanaryChanges canaries;
     private final Retentions retentions;
-    private final ReceiptSurvey receipts;
-    private final SubscriberParts subscribers;
+    private final RolloutStatusCollector receipts;
+    private final SubscriberContext subscribers;
     private final Executor executor;
 
     /**
@@ -43,11 +59,11 @@ final class ConfigService implements BindableService {
      *
      * @param executor runs the send loops of subscriber streams
      */
-    ConfigService(ConfigParts parts, ReceiptSurvey receipts, SubscriberParts subscribers, Executor executor) {
+    ConfigService(ConfigContext parts, RolloutStatusCollector receipts, SubscriberContext subscribers, Executor executor) {
         this.parts = parts;
         this.reads = new ConfigReads(parts, subscribers.json());
         this.schemas = new SchemaChanges(parts);
-        this.grays = new GrayChanges(parts);
+        this.canaries = new CanaryChanges(parts);
         this.retentions = new Retentions(parts);
         this.receipts = receipts;
         this.subscribers = subscribers;
@@ -57,62 +73,62 @@ final class ConfigService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
-                .unary(ConfigGrpc.getPublishMethod(), ConfigRules.PUBLISH, this::publish)
-                .unary(ConfigGrpc.getRollbackMethod(), ConfigRules.write(request -> request.getKey()), this::rollback)
-                .unary(ConfigGrpc.getDeleteMethod(), ConfigRules.DELETE, this::delete)
-                .unary(ConfigGrpc.getGetMethod(), ConfigRules.read(request -> request.getKey()), reads::get)
-                .unary(ConfigGrpc.getListMethod(), ConfigRules.LIST, reads::list)
+                .unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, this::publish)
+                .unary(ConfigGrpc.getRollbackMethod(), ConfigPermissions.write(request -> request.getKey()), this::rollback)
+                .unary(ConfigGrpc.getDeleteMethod(), ConfigPermissions.DELETE, this::delete)
+                .unary(ConfigGrpc.getGetMethod(), ConfigPermissions.read(request -> request.getKey()), reads::get)
+                .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
                 .unary(
                         ConfigGrpc.getSearchMethod(),
-                        ConfigRules.readGroup(request -> request.getGroup()),
+                        ConfigPermissions.readGroup(request -> request.getGroup()),
                         reads::search)
-                .unary(ConfigGrpc.getHistoryMethod(), ConfigRules.read(request -> request.getKey()), reads::history)
-                .unary(ConfigGrpc.getDiffMethod(), ConfigRules.read(request -> request.getKey()), reads::diff)
+                .unary(ConfigGrpc.getHistoryMethod(), ConfigPermissions.read(request -> request.getKey()), reads::history)
+                .unary(ConfigGrpc.getDiffMethod(), ConfigPermissions.read(request -> request.getKey()), reads::diff)
                 .unary(
                         ConfigGrpc.getSetRetentionMethod(),
-                        ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
+                        ConfigPermissions.manage(request -> request.getGroup(), request -> request.getName()),
                         retentions::set)
                 .unary(
                         ConfigGrpc.getSetSchemaMethod(),
-                        ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
+                        ConfigPermissions.manage(request -> request.getGroup(), request -> request.getName()),
                         schemas::set)
                 .unary(
                         ConfigGrpc.getDeleteSchemaMethod(),
-                        ConfigRules.manage(request -> request.getGroup(), request -> request.getName()),
+                        ConfigPermissions.manage(request -> request.getGroup(), request -> request.getName()),
                         schemas::delete)
                 .unary(
                         ConfigGrpc.getListSchemasMethod(),
-                        ConfigRules.readGroup(request -> request.getGroup()),
+                        ConfigPermissions.readGroup(request -> request.getGroup()),
                         schemas::list)
-                .unary(ConfigGrpc.getStartGrayMethod(), ConfigRules.START_GRAY, this::startGray)
+                .unary(ConfigGrpc.getStartGrayMethod(), ConfigPermissions.START_GRAY, this::startGray)
                 .unary(
                         ConfigGrpc.getPromoteGrayMethod(),
-                        ConfigRules.write(request -> request.getKey()),
+                        ConfigPermissions.write(request -> request.getKey()),
                         this::promoteGray)
                 .unary(
                         ConfigGrpc.getAbortGrayMethod(),
-                        ConfigRules.write(request -> request.getKey()),
+                        ConfigPermissions.write(request -> request.getKey()),
                         this::abortGray)
                 .unary(
                         ConfigGrpc.getListGraysMethod(),
-                        ConfigRules.readGroup(request -> request.getGroup()),
+                        ConfigPermissions.readGroup(request -> request.getGroup()),
                         this::listGrays)
                 .unary(
                         ConfigGrpc.getReceiptsMethod(),
-                        ConfigRules.read(request -> request.getKey()),
+                        ConfigPermissions.read(request -> request.getKey()),
                         (caller, request) -> receipts.all(caller, request, parts.headers()))
-                .open(ConfigGrpc.getSubscribeMethod(), ConfigRules.SUBSCRIBE, this::subscribe)
+                .open(ConfigGrpc.getSubscribeMethod(), ConfigPermissions.SUBSCRIBE, this::subscribe)
                 .bound();
     }
 
     private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
-        List<Release.Item> items = request.getDraftsList().stream()
-                .map(draft -> new Release.Item(ConfigRequests.entry(caller.namespace(), draft.getKey()), draft))
+        List<Publication.Item> items = request.getDraftsList().stream()
+                .map(draft -> new Publication.Item(ConfigRequests.entry(caller.namespace(), draft.getKey()), draft))
                 .toList();
-        ConfigRequests.release(items.stream().map(Release.Item::name).toList());
+        ConfigRequests.distinctEntries(items.stream().map(Publication.Item::name).toList());
         request.getDraftsList().forEach(ConfigRequests::draft);
-        ConfigRequests.words(request.getAuthor(), request.getComment());
-        Release.Order order = new Release.Order(
+        ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
+        Publication.Request order = new Publication.Request(
                 items,
                 ConfigCause.CONFIG_CAUSE_PUBLISH,
                 0,
@@ -120,38 +136,38 @@ final class ConfigService implements BindableService {
                 request.getComment(),
                 caller,
                 request.getForce());
-        Release release = new Release(parts, order);
+        Publication release = new Publication(parts, order);
         return request.getDryRun()
                 ? new DryRun(parts, order, release).run()
-                : parts.mutations().run(caller, release);
+                : parts.txnRunner().run(caller, release);
     }
 
     private CompletableFuture<ConfigPublishResponse> rollback(Caller caller, ConfigRollbackRequest request) {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
-        ConfigRequests.words(request.getAuthor(), request.getComment());
+        ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         if (request.getToVersion() <= 0) {
             throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "1 or more");
         }
-        return parts.mutations().run(caller, new Rollback(caller, parts, name, request));
+        return parts.txnRunner().run(caller, new Rollback(caller, parts, name, request));
     }
 
     private CompletableFuture<ConfigDeleteResponse> delete(Caller caller, ConfigDeleteRequest request) {
-        List<Deletion.Item> items = request.getDeletionsList().stream()
-                .map(wanted -> new Deletion.Item(ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
+        List<ConfigDeletionChange.Item> items = request.getDeletionsList().stream()
+                .map(wanted -> new ConfigDeletionChange.Item(ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
                 .toList();
-        ConfigRequests.release(items.stream().map(Deletion.Item::name).toList());
-        ConfigRequests.words(request.getAuthor(), request.getComment());
-        ConfigEntry words = ConfigEntry.newBuilder()
+        ConfigRequests.distinctEntries(items.stream().map(ConfigDeletionChange.Item::name).toList());
+        ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
+        ConfigEntry attribution = ConfigEntry.newBuilder()
                 .setAuthor(request.getAuthor())
                 .setComment(request.getComment())
                 .build();
-        return parts.mutations().run(caller, new Deletion(caller, parts, items, words));
+        return parts.txnRunner().run(caller, new ConfigDeletionChange(caller, parts, items, attribution));
     }
 
     private CompletableFuture<ConfigGrayResponse> startGray(Caller caller, ConfigStartGrayRequest request) {
         EntryName name = ConfigRequests.entry(
                 caller.namespace(), request.hasDraft() ? request.getDraft().getKey() : request.getKey());
-        ConfigRequests.words(request.getAuthor(), request.getComment());
+        ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         if (request.hasDraft()) {
             ConfigRequests.draft(request.getDraft());
         } else if (!request.hasRule()) {
@@ -160,22 +176,22 @@ final class ConfigService implements BindableService {
         if (request.hasRule()) {
             ConfigRequests.rule(request.getRule());
         }
-        return parts.mutations().run(caller, grays.start(caller, name, request));
+        return parts.txnRunner().run(caller, canaries.start(caller, name, request));
     }
 
     private CompletableFuture<ConfigGrayResponse> promoteGray(Caller caller, ConfigEndGrayRequest request) {
-        return parts.mutations().run(caller, grays.promote(caller, endGray(caller, request), request));
+        return parts.txnRunner().run(caller, canaries.promote(caller, endGray(caller, request), request));
     }
 
     private CompletableFuture<ConfigGrayResponse> abortGray(Caller caller, ConfigEndGrayRequest request) {
-        return parts.mutations().run(caller, grays.abort(caller, endGray(caller, request), request));
+        return parts.txnRunner().run(caller, canaries.abort(caller, endGray(caller, request), request));
     }
 
     private static EntryName endGray(Caller caller, ConfigEndGrayRequest request) {
         if (request.hasExpectedVersion()) {
             ConfigRequests.notNegative("expected_version", request.getExpectedVersion());
         }
-        ConfigRequests.words(request.getAuthor(), request.getComment());
+        ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         return ConfigRequests.entry(caller.namespace(), request.getKey());
     }
 
@@ -193,8 +209,8 @@ final class ConfigService implements BindableService {
                     || !(from.group().isEmpty() || state.name().group().equals(from.group()))) {
                 break;
             }
-            var gray = state.grayRecord();
-            EntryVersion version = state.gray();
+            var gray = state.canaryRecord();
+            EntryVersion version = state.canary();
             if (gray != null && version != null) {
                 response.addGrays(ConfigGray.newBuilder()
                         .setKey(state.name().toKey())

@@ -5,6 +5,8 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a page of entries from the keyspace. It serves lists at a past revision and lists with content. */
@@ -22,7 +24,7 @@ final class StoredPage {
         this.limit = limit;
     }
 
-    ConfigListResponse.Builder read(Stored stored) {
+    ConfigListResponse.Builder read(ConfigKeyspaceReader stored) {
         ConfigListResponse.Builder page = ConfigListResponse.newBuilder();
         stored.entries(first.namespace(), first.group(), after, (name, record) -> {
             boolean before = name.compareTo(first) < 0;
@@ -32,7 +34,7 @@ final class StoredPage {
     }
 
     /** Adds an entry if it matches the request. Returns false if the page is full. */
-    private boolean add(ConfigListResponse.Builder page, Stored stored, EntryName name, ConfigRecord record) {
+    private boolean add(ConfigListResponse.Builder page, ConfigKeyspaceReader stored, EntryName name, ConfigRecord record) {
         if (record.getNewestVersion() == 0 || (record.getDeleted() && !request.getDeleted())) {
             return true;
         }

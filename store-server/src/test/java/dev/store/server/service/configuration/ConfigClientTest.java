@@ -45,7 +45,7 @@ class ConfigClientTest {
     private ConfigClient config;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void start() {
@@ -105,7 +105,7 @@ class ConfigClientTest {
     }
 
     @Test
-    void valuesAreTypedAndListenersAreToldOfKeysWithOldAndNewValue() throws Exception {
+    void valuesAreTypedAndKeyListenersGetOldAndNewValue() throws Exception {
         config.publish(Draft.of("g/app", "db:\n  hosts: [a, b]\ntimeout: 30s\non: true")
                         .as(ConfigFormat.YAML))
                 .join();
@@ -135,7 +135,7 @@ class ConfigClientTest {
     }
 
     @Test
-    void aPromotionCanWaitForTheReceiptsOfAllSubscribers() {
+    void aPromotionCanWaitForAllSubscribersToAcknowledge() {
         config.publish(Draft.of("g/a", "old")).join();
         CountDownLatch slow = new CountDownLatch(1);
         List<String> first = new CopyOnWriteArrayList<>();
@@ -186,7 +186,7 @@ class ConfigClientTest {
     }
 
     @Test
-    void whatAListenerThrowsStandsInItsReceipt() {
+    void aListenersExceptionAppearsInTheRolloutStatus() {
         config.publish(Draft.of("g/a", "1")).join();
         try (ConfigSubscriber subscriber = config.follow()
                 .entry("g/a")
@@ -202,7 +202,7 @@ class ConfigClientTest {
     }
 
     @Test
-    void aSubscriberGoesOnWithoutGapOrRepetitionWhenMembersStopOneAfterTheOther() throws Exception {
+    void aSubscriberHasNoGapOrDuplicateWhenMembersStopInTurn() throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
         config.publish(Draft.of("g/a", "1")).join();
         try (ConfigSubscriber subscriber =
@@ -231,7 +231,7 @@ class ConfigClientTest {
 
     @Test
     void anInstanceStartsFromTheLocalFileWhileTheWholeClusterIsDown() throws Exception {
-        Path cache = folder.resolve("cache");
+        Path cache = directory.resolve("cache");
         config.publish(Release.of(Draft.of("g/a", "a=1").as(ConfigFormat.PROPERTIES), Draft.of("g/b", "x")))
                 .join();
         try (LiveConfig live = config.follow().group("g").cachedIn(cache).open()) {

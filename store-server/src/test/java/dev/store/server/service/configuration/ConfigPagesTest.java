@@ -1,10 +1,10 @@
 package dev.store.server.service.configuration;
 
-import static dev.store.server.service.configuration.Wire.config;
-import static dev.store.server.service.configuration.Wire.key;
-import static dev.store.server.service.configuration.Wire.publish;
-import static dev.store.server.service.configuration.Wire.refused;
-import static dev.store.server.service.configuration.Wire.text;
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
@@ -66,7 +66,7 @@ class ConfigPagesTest extends OneConfigNode {
     }
 
     @Test
-    void theNewestIsComparedWithTheOneThatWasInForceBefore() {
+    void theDefaultDiffIsAgainstThePreviousStableVersion() {
         publish(node, text(entry("a"), "one\n"));
         config(node)
                 .startGray(ConfigStartGrayRequest.newBuilder()

@@ -1,15 +1,15 @@
 package dev.store.server.service.configuration;
 
-import static dev.store.server.service.configuration.Wire.config;
-import static dev.store.server.service.configuration.Wire.content;
-import static dev.store.server.service.configuration.Wire.get;
-import static dev.store.server.service.configuration.Wire.instance;
-import static dev.store.server.service.configuration.Wire.key;
-import static dev.store.server.service.configuration.Wire.publish;
-import static dev.store.server.service.configuration.Wire.refused;
-import static dev.store.server.service.configuration.Wire.seenBy;
-import static dev.store.server.service.configuration.Wire.text;
-import static dev.store.server.service.configuration.Wire.typed;
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.content;
+import static dev.store.server.service.configuration.ConfigCalls.get;
+import static dev.store.server.service.configuration.ConfigCalls.instance;
+import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.seenBy;
+import static dev.store.server.service.configuration.ConfigCalls.text;
+import static dev.store.server.service.configuration.ConfigCalls.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Tests content validation, schemas, canary releases and placeholders over gRPC. */
 class ConfigReleaseRulesTest extends OneConfigNode {
     @Test
-    void contentThatIsNotOfItsTypeIsRefusedWithThePlace() {
+    void malformedContentIsRejectedWithItsPosition() {
         var json = refused(
                 ErrorCode.CONTENT_MALFORMED,
                 () -> publish(node, typed(entry("a"), ConfigType.CONFIG_TYPE_JSON, "{\n  \"a\": }")));
@@ -121,7 +121,7 @@ class ConfigReleaseRulesTest extends OneConfigNode {
     }
 
     @Test
-    void aGrayReleaseIsSeenByWhomItChoosesUntilItIsPromoted() {
+    void onlySelectedInstancesSeeACanaryUntilItIsPromoted() {
         publish(node, text(entry("a"), "old"));
         var started = config(node)
                 .startGray(ConfigStartGrayRequest.newBuilder()
@@ -170,7 +170,7 @@ class ConfigReleaseRulesTest extends OneConfigNode {
     }
 
     @Test
-    void anAbortedGrayReleaseLeavesTheNewestVersionAndANumberBehind() {
+    void anAbortedCanaryKeepsTheNewestVersionAndUsesUpANumber() {
         publish(node, text(entry("a"), "old"));
         config(node)
                 .startGray(ConfigStartGrayRequest.newBuilder()

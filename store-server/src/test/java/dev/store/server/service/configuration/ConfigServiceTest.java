@@ -1,15 +1,15 @@
 package dev.store.server.service.configuration;
 
-import static dev.store.server.service.configuration.Wire.config;
-import static dev.store.server.service.configuration.Wire.content;
-import static dev.store.server.service.configuration.Wire.contentOf;
-import static dev.store.server.service.configuration.Wire.get;
-import static dev.store.server.service.configuration.Wire.key;
-import static dev.store.server.service.configuration.Wire.publish;
-import static dev.store.server.service.configuration.Wire.refused;
-import static dev.store.server.service.configuration.Wire.release;
-import static dev.store.server.service.configuration.Wire.text;
-import static dev.store.server.service.configuration.Wire.typed;
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.content;
+import static dev.store.server.service.configuration.ConfigCalls.contentOf;
+import static dev.store.server.service.configuration.ConfigCalls.get;
+import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.release;
+import static dev.store.server.service.configuration.ConfigCalls.text;
+import static dev.store.server.service.configuration.ConfigCalls.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.Limits;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Tests publication, rollback, deletion and retention over gRPC. */
 class ConfigServiceTest extends OneConfigNode {
     @Test
-    void aPublishedEntryIsReadWithAllThatIsKnownOfIt() {
+    void aPublishedEntryIsReadWithAllItsMetadata() {
         ConfigPublishResponse published = config(node)
                 .publish(release(typed(entry("app"), ConfigType.CONFIG_TYPE_JSON, "{\"a\":1}")
                                 .putLabels("team", "pay")
@@ -101,7 +101,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void whatDoesNotDifferMakesNoVersionUnlessForced() {
+    void unchangedContentCreatesNoVersionUnlessForced() {
         publish(node, text(entry("a"), "1"));
 
         ConfigOutcome same = publish(node, text(entry("a"), "1")).getOutcomes(0);
@@ -127,7 +127,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void aRepeatedPublicationGetsTheAnswerOfTheFirst() {
+    void aRetriedPublicationIsIdempotent() {
         ConfigPublishRequest request = release(text(entry("a"), "1").setExpectedVersion(0)).toBuilder()
                 .setOperation(OperationId.newBuilder().setClientId(77).setSequence(1))
                 .build();
@@ -141,7 +141,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void aRepeatedRollbackOrUnchangedPublicationGetsTheAnswerOfTheFirstToo() {
+    void aRetriedRollbackOrUnchangedPublicationIsIdempotent() {
         config(node)
                 .setRetention(ConfigSetRetentionRequest.newBuilder()
                         .setGroup(group)
@@ -171,7 +171,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void whatIsNotSaidOfAnEntryCanBeKeptFieldByField() {
+    void metadataCanBeKeptFieldByField() {
         publish(
                 node,
                 typed(entry("a"), ConfigType.CONFIG_TYPE_YAML, "max: 1")
@@ -195,7 +195,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void deletionIsAVersionAndNumbersGoOnAfterIt() {
+    void deletionIsAVersionAndNumbersContinueAfterIt() {
         publish(node, text(entry("a"), "1"));
         var deleted = config(node)
                 .delete(ConfigDeleteRequest.newBuilder()
@@ -246,7 +246,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void versionsPastRetentionAreForgottenAndARollbackToOneIsRefused() {
+    void versionsPastRetentionAreDeletedAndCannotBeRolledBackTo() {
         config(node)
                 .setRetention(ConfigSetRetentionRequest.newBuilder()
                         .setGroup(group)
@@ -268,7 +268,7 @@ class ConfigServiceTest extends OneConfigNode {
     }
 
     @Test
-    void versionsThatWereReplacedTooLongAgoAreForgottenByTheNextPublication() {
+    void theNextPublicationDeletesVersionsPastTheMaximumAge() {
         config(node)
                 .setRetention(ConfigSetRetentionRequest.newBuilder()
                         .setGroup(group)

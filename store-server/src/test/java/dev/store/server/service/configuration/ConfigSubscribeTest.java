@@ -1,13 +1,13 @@
 package dev.store.server.service.configuration;
 
-import static dev.store.server.service.configuration.Wire.config;
-import static dev.store.server.service.configuration.Wire.content;
-import static dev.store.server.service.configuration.Wire.get;
-import static dev.store.server.service.configuration.Wire.instance;
-import static dev.store.server.service.configuration.Wire.key;
-import static dev.store.server.service.configuration.Wire.publish;
-import static dev.store.server.service.configuration.Wire.refused;
-import static dev.store.server.service.configuration.Wire.text;
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.content;
+import static dev.store.server.service.configuration.ConfigCalls.get;
+import static dev.store.server.service.configuration.ConfigCalls.instance;
+import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
@@ -53,7 +53,7 @@ class ConfigSubscribeTest {
     }
 
     @Test
-    void thePresentStateComesFirstThenTheMarkThenEveryVersionInOrder() {
+    void theSnapshotComesFirstThenTheMarkerThenEveryVersionInOrder() {
         Node at = cluster.follower();
         publish(cluster.leader(), text("g/a", "1"));
         long revision =
@@ -74,15 +74,15 @@ class ConfigSubscribeTest {
                             .build());
 
             entries.awaitChanges(22);
-            assertThat(entries.told().get(0)).isEqualTo("g/a 1 PRESENT 1");
+            assertThat(entries.received().get(0)).isEqualTo("g/a 1 PRESENT 1");
             for (int i = 2; i <= 20; i++) {
-                assertThat(entries.told().get(i - 1)).isEqualTo("g/a " + i + " NEXT " + i);
+                assertThat(entries.received().get(i - 1)).isEqualTo("g/a " + i + " NEXT " + i);
             }
-            assertThat(entries.told().subList(20, 22)).containsExactly("g/later 1 NEXT here", "g/a 21 NEXT -");
+            assertThat(entries.received().subList(20, 22)).containsExactly("g/later 1 NEXT here", "g/a 21 NEXT -");
             group.awaitChanges(22);
-            assertThat(group.told()).isEqualTo(entries.told());
+            assertThat(group.received()).isEqualTo(entries.received());
             all.awaitChanges(23);
-            assertThat(all.told()).contains("other/a 1 PRESENT x").containsAll(entries.told());
+            assertThat(all.received()).contains("other/a 1 PRESENT x").containsAll(entries.received());
             assertThat(entries.messages())
                     .extracting(message -> message.getHeader().getRevision())
                     .isSorted();
@@ -105,7 +105,7 @@ class ConfigSubscribeTest {
     }
 
     @Test
-    void twoSubscribersSeeTheVersionsThatAreMeantForThem() {
+    void canaryAndStableSubscribersEachGetTheirVersions() {
         long revision =
                 publish(cluster.leader(), text("g/a", "old")).getHeader().getRevision();
         ConfigSubscription.Builder subscription = WireSubscriber.to("g/a").setAtLeastRevision(revision);
@@ -138,7 +138,7 @@ class ConfigSubscribeTest {
             publish(cluster.leader(), text("g/a", "last"));
 
             chosen.awaitChanges(5);
-            assertThat(chosen.told())
+            assertThat(chosen.received())
                     .containsExactly(
                             "g/a 1 PRESENT old",
                             "g/a 2 NEXT new",
@@ -146,12 +146,12 @@ class ConfigSubscribeTest {
                             "g/a 3 NEXT newer",
                             "g/a 4 NEXT last");
             other.awaitChanges(3);
-            assertThat(other.told()).containsExactly("g/a 1 PRESENT old", "g/a 3 NEXT newer", "g/a 4 NEXT last");
+            assertThat(other.received()).containsExactly("g/a 1 PRESENT old", "g/a 3 NEXT newer", "g/a 4 NEXT last");
         }
     }
 
     @Test
-    void receiptsOfSubscribersOfAllMembersAreGatheredAndSilentMembersNamed() {
+    void rolloutStatusCoversAllMembersAndNamesUnresponsiveOnes() {
         long revision = publish(cluster.leader(), text("g/a", "1")).getHeader().getRevision();
         try (WireSubscriber one = new WireSubscriber(
                                 cluster.nodes().get(0),
@@ -206,7 +206,7 @@ class ConfigSubscribeTest {
     }
 
     @Test
-    void aSubscriberGoesOnAtAnotherMemberAfterItsOwnHasStopped() {
+    void aSubscriberResumesAtAnotherMember() {
         Node first = cluster.follower();
         long revision = publish(cluster.leader(), text("g/a", "1")).getHeader().getRevision();
         try (WireSubscriber subscriber =
@@ -227,7 +227,7 @@ class ConfigSubscribeTest {
         try (WireSubscriber again = new WireSubscriber(cluster.leader(), known("g/a", 2)).awaitInStep()) {
             publish(cluster.leader(), text("g/a", "6"));
             again.awaitChanges(4);
-            assertThat(again.told()).containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4", "g/a 5 NEXT 5", "g/a 6 NEXT 6");
+            assertThat(again.received()).containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4", "g/a 5 NEXT 5", "g/a 6 NEXT 6");
         }
     }
 
@@ -237,7 +237,7 @@ class ConfigSubscribeTest {
             publish(cluster.leader(), text("g/a", String.valueOf(i)));
             try (WireSubscriber subscriber =
                     new WireSubscriber(cluster.follower(), WireSubscriber.to("g/a")).awaitInStep()) {
-                assertThat(subscriber.told()).singleElement().asString().startsWith("g/a " + i + " ");
+                assertThat(subscriber.received()).singleElement().asString().startsWith("g/a " + i + " ");
             }
         }
     }
@@ -247,13 +247,13 @@ class ConfigSubscribeTest {
         for (int i = 1; i <= 40; i++) {
             publish(cluster.leader(), text("g/a", String.valueOf(i)));
             try (WireSubscriber subscriber = new WireSubscriber(cluster.follower(), known("g/a", i)).awaitInStep()) {
-                assertThat(subscriber.told()).isEmpty();
+                assertThat(subscriber.received()).isEmpty();
             }
         }
     }
 
     @Test
-    void aSubscriberWhoseVersionIsNoLongerFollowedByKeptOnesIsToldOfTheGap() {
+    void aSubscriberBehindTheRetainedVersionsGetsAGap() {
         config(cluster.leader())
                 .setRetention(ConfigSetRetentionRequest.newBuilder()
                         .setGroup("g")
@@ -270,14 +270,14 @@ class ConfigSubscribeTest {
                         new WireSubscriber(at, known("g/a", 4).setAtLeastRevision(revision)).awaitInStep();
                 WireSubscriber current =
                         new WireSubscriber(at, known("g/a", 6).setAtLeastRevision(revision)).awaitInStep()) {
-            assertThat(old.told()).containsExactly("g/a 6 GAP 6");
-            assertThat(recent.told()).containsExactly("g/a 5 NEXT 5", "g/a 6 NEXT 6");
-            assertThat(current.told()).isEmpty();
+            assertThat(old.received()).containsExactly("g/a 6 GAP 6");
+            assertThat(recent.received()).containsExactly("g/a 5 NEXT 5", "g/a 6 NEXT 6");
+            assertThat(current.received()).isEmpty();
         }
     }
 
     @Test
-    void grayVersionsAreNotReplayedToThoseTheyWereNotMeantFor() {
+    void canaryVersionsAreNotReplayedToOtherSubscribers() {
         publish(cluster.leader(), text("g/a", "1"));
         config(cluster.leader())
                 .startGray(ConfigStartGrayRequest.newBuilder()
@@ -292,7 +292,7 @@ class ConfigSubscribeTest {
         try (WireSubscriber subscriber =
                 new WireSubscriber(cluster.follower(), known("g/a", 1).setAtLeastRevision(revision))) {
             subscriber.awaitInStep();
-            assertThat(subscriber.told()).containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4");
+            assertThat(subscriber.received()).containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4");
         }
     }
 
@@ -357,7 +357,7 @@ class ConfigSubscribeTest {
     }
 
     @Test
-    void theMarkComesOnce() {
+    void theEndOfSnapshotMarkerIsSentOnce() {
         publish(cluster.leader(), text("g/a", "1"));
         try (WireSubscriber subscriber = new WireSubscriber(cluster.leader(), WireSubscriber.to("g/a")).awaitInStep()) {
             publish(cluster.leader(), text("g/a", "2"));

@@ -48,7 +48,7 @@ class FailingListenersTest extends OneConfigNode {
     }
 
     @Test
-    void oneThatFailsHidesNothingFromTheOthers() throws Exception {
+    void aFailingListenerDoesNotAffectTheOthers() throws Exception {
         publish("v: 1", ConfigFormat.YAML);
         List<String> told = new CopyOnWriteArrayList<>();
         try (LiveConfig live =
@@ -73,7 +73,7 @@ class FailingListenersTest extends OneConfigNode {
     }
 
     @Test
-    void aVersionThatCannotBeReadIsPassedOver() throws Exception {
+    void anUnparsableVersionIsSkipped() throws Exception {
         publish("v: 1", ConfigFormat.YAML);
         List<String> told = new CopyOnWriteArrayList<>();
         try (LiveConfig live = store.config().follow().entry(entry("p")).open()) {
@@ -88,7 +88,7 @@ class FailingListenersTest extends OneConfigNode {
     }
 
     @Test
-    void anErrorEndsNoSubscription() {
+    void anErrorDoesNotCloseASubscription() {
         publish("1", ConfigFormat.TEXT);
         List<String> told = new CopyOnWriteArrayList<>();
         try (ConfigSubscriber unused = store.config().follow().entry(entry("p")).start(new ConfigListener() {
@@ -112,13 +112,13 @@ class FailingListenersTest extends OneConfigNode {
     }
 
     @Test
-    void aVersionIsKeptInTheLocalFilesAlsoIfAListenerLeavesItsThreadInterrupted(@TempDir Path folder) throws Exception {
+    void aVersionIsKeptInTheLocalFilesAlsoIfAListenerLeavesItsThreadInterrupted(@TempDir Path directory) throws Exception {
         publish("1", ConfigFormat.TEXT);
         List<RuntimeException> failures = new CopyOnWriteArrayList<>();
         try (ConfigSubscriber following = store.config()
                 .follow()
                 .entry(entry("p"))
-                .cachedIn(folder)
+                .cachedIn(directory)
                 .start(new ConfigListener() {
                     @Override
                     public void onChange(ConfigChange change) {
@@ -133,7 +133,7 @@ class FailingListenersTest extends OneConfigNode {
             following.begun().get(20, TimeUnit.SECONDS);
         }
         assertThat(failures).isEmpty();
-        assertThat(folder.resolve("default").resolve(group).resolve("p.config")).isRegularFile();
+        assertThat(directory.resolve("default").resolve(group).resolve("p.config")).isRegularFile();
     }
 
     @Test
@@ -158,7 +158,7 @@ class FailingListenersTest extends OneConfigNode {
     }
 
     @Test
-    void anErrorEndsNoWatchOfAService() {
+    void anErrorDoesNotCloseAServiceWatch() {
         List<Integer> sizes = new CopyOnWriteArrayList<>();
         try (ServiceWatch unused = store.services().watch("failing", update -> {
             sizes.add(update.state().instances().size());

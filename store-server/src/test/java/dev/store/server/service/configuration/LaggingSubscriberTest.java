@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration;
 
-import static dev.store.server.service.configuration.Wire.publish;
-import static dev.store.server.service.configuration.Wire.text;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;

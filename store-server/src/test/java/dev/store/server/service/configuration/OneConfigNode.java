@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration;
 
-import static dev.store.server.service.configuration.Wire.config;
-import static dev.store.server.service.configuration.Wire.key;
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.key;
 
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigHistoryRequest;
@@ -11,9 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A base class for configuration tests on one node. Each test uses separate groups. */
-abstract class OneConfigNode extends OneNode {
-    Node node;
-    String group;
+public abstract class OneConfigNode extends OneNode {
+    public Node node;
+    public String group;
 
     @BeforeEach
     void prepare() {
@@ -21,7 +21,7 @@ abstract class OneConfigNode extends OneNode {
         group = name();
     }
 
-    final String entry(String name) {
+    public final String entry(String name) {
         return group + "/" + name;
     }
 

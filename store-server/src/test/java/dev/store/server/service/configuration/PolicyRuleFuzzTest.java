@@ -36,7 +36,7 @@ class PolicyRuleFuzzTest {
             """);
 
     @Test
-    void policiesAreRefusedWithAReasonOrUnderstoodByAll() {
+    void policiesAreRejectedWithAReasonOrUsableByAllRouters() {
         PolicyParser rule = new PolicyParser(ConfigModule.trees());
         Fuzz.damage(SAMPLES, text -> {
             try {

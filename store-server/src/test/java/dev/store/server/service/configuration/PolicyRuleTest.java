@@ -38,7 +38,7 @@ class PolicyRuleTest {
                     tls: {mode: mutual, names: ["a b"]}   | tls.names[0]: "a b" (expected: a name in a certificate
                     tls: {mode: mutual, names: [a, a]}    | tls.names[1]: "a" appears twice
                     """)
-    void encryptionThatMeansNothingIsRefused(String yaml, String reason) {
+    void invalidTlsSettingsAreRejected(String yaml, String reason) {
         assertThatThrownBy(() -> read(yaml)).hasMessageContaining(reason);
     }
 
@@ -136,7 +136,7 @@ class PolicyRuleTest {
                 "{timeout: 1s, timeout_ms: 2s} | timeout: appears twice (expected: once)",
                 "[] | a list (expected: fields such as routes, timeout, balancing)"
             })
-    void whatIsWrongIsRefusedWithItsPlaceAndWhatWasExpected(String yaml, String message) {
+    void anErrorNamesItsPositionAndTheExpectedValue(String yaml, String message) {
         String[] parts = message.split("…", 2);
 
         assertThatThrownBy(() -> read(yaml))

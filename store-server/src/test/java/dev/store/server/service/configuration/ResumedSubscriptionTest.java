@@ -33,11 +33,11 @@ class ResumedSubscriptionTest {
     private StoreClient store;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(folder.resolve("data"), 1, Map.of());
+        cluster = TestCluster.start(directory.resolve("data"), 1, Map.of());
         store = StoreClient.builder()
                 .endpoints(cluster.node(0).clientEndpoint())
                 .timeout(Duration.ofSeconds(30))
@@ -51,10 +51,10 @@ class ResumedSubscriptionTest {
     }
 
     @Test
-    void anEntryThatEndedWhileNobodyFollowedItLeavesTheLocalFiles() throws Exception {
+    void anEntryDeletedWhileOfflineIsRemovedFromTheCache() throws Exception {
         store.config().publish(Draft.of("g/kept", "1")).join();
         store.config().publish(Draft.of("g/gone", "1")).join();
-        Path files = folder.resolve("files");
+        Path files = directory.resolve("files");
         followUntilBegun(files);
         assertThat(files.resolve("default/g")).isDirectoryContaining("glob:**/gone.config");
 
@@ -76,7 +76,7 @@ class ResumedSubscriptionTest {
     @Tag("full")
     @ParameterizedTest
     @CsvSource({"10001, 3", "6500, 128"})
-    void whoFollowsMoreThanCanBeNamedIsToldOfEachVersionOnce(int entries, int groupCharacters) throws Exception {
+    void aSubscriberWithTooManyKnownVersionsGetsEachOnce(int entries, int groupCharacters) throws Exception {
         String big = "b".repeat(groupCharacters);
         String name = big + "/" + "e".repeat(Math.min(120, groupCharacters));
         for (int from = 0; from < entries; from += Limits.CONFIG_RELEASE_ENTRIES) {

@@ -54,7 +54,7 @@ final class WireSubscriber implements AutoCloseable {
     static ConfigSubscription.Builder to(String... entries) {
         ConfigSubscription.Builder subscription = ConfigSubscription.newBuilder();
         for (String entry : entries) {
-            subscription.addEntries(Wire.key(entry));
+            subscription.addEntries(ConfigCalls.key(entry));
         }
         return subscription;
     }
@@ -62,7 +62,7 @@ final class WireSubscriber implements AutoCloseable {
     void acknowledge(String entry, long version, String why) {
         requests.onNext(ConfigSubscribeRequest.newBuilder()
                 .setAck(ConfigAck.newBuilder()
-                        .setKey(Wire.key(entry))
+                        .setKey(ConfigCalls.key(entry))
                         .setVersion(version)
                         .setFailure(why))
                 .build());
@@ -81,7 +81,7 @@ final class WireSubscriber implements AutoCloseable {
     }
 
     /** The received changes, each as "group/name version kind content". */
-    List<String> told() {
+    List<String> received() {
         return changes().stream()
                 .map(change -> change.getEntry().getKey().getGroup() + "/"
                         + change.getEntry().getKey().getName() + " "
@@ -106,7 +106,7 @@ final class WireSubscriber implements AutoCloseable {
 
     void awaitChanges(int count) {
         TestCluster.await(
-                count + " changes (received: " + told() + ")", () -> changes().size() >= count);
+                count + " changes (received: " + received() + ")", () -> changes().size() >= count);
     }
 
     void awaitEnd() {

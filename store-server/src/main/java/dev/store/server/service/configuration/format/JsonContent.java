@@ -1,0 +1,153 @@
+package dev.store.server.service.configuration.format;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.server.core.http.JsonErrors;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Parses and writes strict JSON within the content limits. */
+public final class JsonContent {
+    static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder()
+            .maxNestingDepth(Limits.CONFIG_CONTENT_DEPTH)
+            .maxStringLength(Limits.CONFIG_CONTENT_BYTES)
+            .maxNumberLength(VerbatimDecimal.MAX_DIGITS)
+            .build();
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final JsonMapper MAPPER = JsonMapper.builder(
+                    JsonFactory.builder().streamReadConstraints(CONSTRAINTS).build())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+            .build();
+
+    private JsonContent() {}
+
+    public static JsonNode parse(String text) throws ContentParser.Malformed {
+        TreeSize size = new TreeSize();
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            if (parser.nextToken() == null) {
+                throw new ContentParser.Malformed("empty", 1, 1);
+            }
+            JsonNode tree = value(parser, size, 0);
+            if (parser.nextToken() != null) {
+                JsonLocation at = parser.currentTokenLocation();
+                throw new ContentParser.Malformed("more than one value", at.getLineNr(), at.getColumnNr());
+            }
+            return tree;
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
+        } catch (IOException e) {
+            throw new IllegalStateException("reading from a string failed", e);
+        }
+    }
+
+    /** Builds the tree by hand, because Jackson's trees lose the original spelling of numbers. */
+    private static JsonNode value(JsonParser parser, TreeSize size, int depth) throws IOException, ContentParser.Malformed {
+        size.add();
+        TreeSize.depth(depth);
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                ObjectNode object = NODES.objectNode();
+                while (parser.nextToken() != JsonToken.END_OBJECT) {
+                    String name = parser.currentName();
+                    parser.nextToken();
+                    object.set(name, value(parser, size, depth + 1));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                ArrayNode array = NODES.arrayNode();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(value(parser, size, depth + 1));
+                }
+                yield array;
+            }
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> VerbatimDecimal.of(parser.getText());
+            case VALUE_TRUE -> NODES.booleanNode(true);
+            case VALUE_FALSE -> NODES.booleanNode(false);
+            case VALUE_NULL -> NODES.nullNode();
+            default -> NODES.textNode(parser.getText());
+        };
+    }
+
+    /**
+     * Serializes a tree; null if the JSON would exceed {@code maxBytes}. YAML aliases can expand small content into a
+     * large tree.
+     */
+    static @Nullable ByteString write(JsonNode tree, int maxBytes) {
+        ByteString.Output written = ByteString.newOutput();
+        return writes(tree, written, maxBytes) ? written.toByteString() : null;
+    }
+
+    /** Whether the tree's JSON has at most {@code maxBytes}. */
+    static boolean fits(JsonNode tree, int maxBytes) {
+        return writes(tree, OutputStream.nullOutputStream(), maxBytes);
+    }
+
+    private static boolean writes(JsonNode tree, OutputStream target, int maxBytes) {
+        try {
+            MAPPER.writeValue(new Bounded(target, maxBytes), tree);
+            return true;
+        } catch (TooLong e) {
+            return false;
+        } catch (IOException e) {
+            throw new IllegalStateException("a parsed tree cannot be serialized", e);
+        }
+    }
+
+    private static final class TooLong extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** A stream that fails as soon as the byte limit is exceeded. */
+    private static final class Bounded extends FilterOutputStream {
+        private int left;
+
+        Bounded(OutputStream target, int maxBytes) {
+            super(target);
+            left = maxBytes;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            take(1);
+            out.write(b);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            take(length);
+            out.write(bytes, from, length);
+        }
+
+        private void take(int bytes) throws IOException {
+            if (bytes > left) {
+                throw new TooLong();
+            }
+            left -= bytes;
+        }
+    }
+
+    static ContentParser.Malformed malformed(JsonProcessingException e) {
+        JsonLocation at = e.getLocation();
+        String reason = JsonErrors.reason(e);
+        return at == null
+                ? new ContentParser.Malformed(reason, 0, 0)
+                : new ContentParser.Malformed(reason, Math.max(0, at.getLineNr()), Math.max(0, at.getColumnNr()));
+    }
+}

@@ -1,0 +1,68 @@
+package dev.store.server.service.configuration.format;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.Patch;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A line-by-line diff of two contents.
+ *
+ * @param unified the diff in unified format; empty if the contents are equal
+ * @param added the number of added lines
+ * @param removed the number of removed lines
+ */
+public record LineDiff(String unified, int added, int removed) {
+    private static final String NO_END = "\\ No newline at end of file";
+    /** Contents with more lines in total are not compared, which bounds the cost of a diff. */
+    private static final int MAX_LINES = 20_000;
+
+    public static LineDiff of(String fromName, String from, String toName, String to, int context) {
+        if (from.equals(to)) {
+            return new LineDiff("", 0, 0);
+        }
+        List<String> before = lines(from);
+        List<String> after = lines(to);
+        if (before.size() + after.size() > MAX_LINES) {
+            return new LineDiff(
+                    "--- " + fromName + "\n+++ " + toName + "\n@@ more than " + MAX_LINES + " lines, not compared @@\n",
+                    after.size(),
+                    before.size());
+        }
+        Patch<String> patch = DiffUtils.diff(before, after);
+        int added = 0;
+        int removed = 0;
+        for (AbstractDelta<String> delta : patch.getDeltas()) {
+            added += count(delta.getTarget().getLines());
+            removed += count(delta.getSource().getLines());
+        }
+        List<String> unified = UnifiedDiffUtils.generateUnifiedDiff(fromName, toName, before, patch, context);
+        StringBuilder text = new StringBuilder();
+        for (String line : unified) {
+            // Like diff(1), print the marker without a +, - or space prefix.
+            text.append(
+                            line.regionMatches(1, NO_END, 0, NO_END.length()) && line.length() == NO_END.length() + 1
+                                    ? NO_END
+                                    : line)
+                    .append('\n');
+        }
+        return new LineDiff(text.toString(), added, removed);
+    }
+
+    private static int count(List<String> lines) {
+        return (int) lines.stream().filter(line -> !line.equals(NO_END)).count();
+    }
+
+    private static List<String> lines(String text) {
+        if (text.isEmpty()) {
+            return List.of();
+        }
+        if (text.endsWith("\n")) {
+            return Arrays.asList(text.substring(0, text.length() - 1).split("\n", -1));
+        }
+        // Like diff(1), add a marker so that a missing final line feed is visible.
+        return Arrays.asList((text + "\n" + NO_END).split("\n", -1));
+    }
+}

@@ -1,0 +1,213 @@
+package dev.store.server.service.configuration.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigType;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces placeholders in content with values from other entries: {@code ${group/name:key}} and {@code ${group/name}}.
+ *
+ * <p>A placeholder must contain a '/', so ${HOME} and similar variables of other tools are left alone. Two dollar signs
+ * before a brace are an escape for one, so $${a/b} becomes ${a/b}. Values are escaped for the format of the content;
+ * see {@link Quoting}.
+ */
+public final class PlaceholderResolver {
+    /** The limit on the content that one instance caches, in bytes. */
+    private static final long MAX_READ_BYTES = 4L << 20;
+
+    private final String namespace;
+    private final Function<EntryName, @Nullable ConfigEntry> entries;
+    private final Map<EntryName, Text> read = new HashMap<>();
+    private long readBytes;
+    private int count;
+
+    /** The content of a referenced entry, and its lazily parsed tree. */
+    private static final class Text {
+        final ConfigEntry entry;
+        final String content;
+
+        @Nullable
+        JsonNode tree;
+
+        boolean parsed;
+
+        Text(ConfigEntry entry) {
+            this.entry = entry;
+            this.content = entry.getContent().toStringUtf8();
+        }
+    }
+
+    /**
+     * Creates a resolver for one read.
+     *
+     * @param entries looks up an entry; returns null if it does not exist
+     */
+    public PlaceholderResolver(String namespace, Function<EntryName, @Nullable ConfigEntry> entries) {
+        this.namespace = namespace;
+        this.entries = entries;
+    }
+
+    /** The content of an entry with all placeholders replaced. */
+    public String resolve(EntryName name, ConfigType type, String content) {
+        List<String> chain = new ArrayList<>();
+        chain.add(name.toString());
+        return replace(content, type, chain);
+    }
+
+    private String replace(String text, ConfigType type, List<String> chain) {
+        int next = text.indexOf("${");
+        if (next < 0) {
+            return text;
+        }
+        Quoting quoting = Quoting.of(type, text);
+        StringBuilder result = new StringBuilder(text.length() + 64);
+        int done = 0;
+        while (next >= 0) {
+            int dollars = 1;
+            while (next - dollars >= done && text.charAt(next - dollars) == '$') {
+                dollars++;
+            }
+            // Each pair of dollar signs becomes one. An unpaired one starts a placeholder.
+            result.append(text, done, next + 1 - dollars).append("$".repeat(dollars / 2));
+            int end = dollars % 2 == 0 ? -1 : text.indexOf('}', next + 2);
+            String reference = end < 0 ? "" : text.substring(next + 2, end);
+            if (reference.indexOf('/') > 0 && isReference(reference)) {
+                result.append(written(quoting, next, end + 1, reference, chain));
+                done = end + 1;
+            } else {
+                result.append(dollars % 2 == 0 ? "{" : "${");
+                done = next + 2;
+            }
+            limit(result.length());
+            next = text.indexOf("${", done);
+        }
+        result.append(text, done, text.length());
+        limit(result.length());
+        return result.toString();
+    }
+
+    private String written(Quoting quoting, int start, int end, String reference, List<String> chain) {
+        String written = quoting.write(start, end, value(reference, chain));
+        if (written == null) {
+            throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)
+                    + ": its value cannot be inserted safely at this position (expected: the placeholder"
+                    + " in double quotes)");
+        }
+        return written;
+    }
+
+    /** Whether the text before the key has the form of an entry name. */
+    private static boolean isReference(String reference) {
+        int colon = reference.indexOf(':');
+        String entry = colon < 0 ? reference : reference.substring(0, colon);
+        int slashes = 0;
+        for (int i = 0; i < entry.length(); i++) {
+            char c = entry.charAt(i);
+            if (c == '/') {
+                slashes++;
+            } else if (!ConfigRequests.nameCharacter(c)) {
+                return false;
+            }
+        }
+        return slashes == 1 && entry.length() <= 2 * Limits.CONFIG_NAME_CHARACTERS + 1;
+    }
+
+    private Quoting.Value value(String reference, List<String> chain) {
+        if (++count > Limits.CONFIG_PLACEHOLDERS) {
+            throw unresolved("placeholders: more than " + Limits.CONFIG_PLACEHOLDERS + " (expected: fewer)");
+        }
+        if (chain.contains(reference)) {
+            throw unresolved("placeholder: ${" + reference + "} refers to itself: "
+                    + String.join(" -> ", chain.subList(chain.indexOf(reference), chain.size())) + " -> " + reference
+                    + " (expected: no cycle)");
+        }
+        if (chain.size() > Limits.CONFIG_PLACEHOLDER_DEPTH) {
+            throw unresolved("placeholder: ${" + reference + "} is nested deeper than "
+                    + Limits.CONFIG_PLACEHOLDER_DEPTH + ": " + String.join(" -> ", chain));
+        }
+        int colon = reference.indexOf(':');
+        String entry = colon < 0 ? reference : reference.substring(0, colon);
+        Text target = target(reference, entry, chain);
+        ConfigType whole = colon < 0 ? target.entry.getType() : null;
+        JsonNode node = colon < 0 ? null : valueOf(target, reference, reference.substring(colon + 1), chain);
+        String raw = node == null ? target.content : text(node);
+        ConfigType type = whole != null
+                ? whole
+                : node != null && node.isContainerNode() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
+        chain.add(reference);
+        String value = replace(raw, type, chain);
+        chain.remove(chain.size() - 1);
+        return new Quoting.Value(value, whole);
+    }
+
+    private Text target(String reference, String entry, List<String> chain) {
+        int slash = entry.indexOf('/');
+        EntryName name = new EntryName(namespace, entry.substring(0, slash), entry.substring(slash + 1));
+        Text known = read.get(name);
+        if (known != null) {
+            return known;
+        }
+        ConfigEntry found = entries.apply(name);
+        if (found == null) {
+            throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)
+                    + " (expected: an existing entry)");
+        }
+        readBytes += found.getContent().size();
+        if (readBytes > MAX_READ_BYTES) {
+            // Evict everything and reread on demand: a thousand large contents and their trees would not fit in memory.
+            read.clear();
+            readBytes = found.getContent().size();
+        }
+        Text text = new Text(found);
+        read.put(name, text);
+        return text;
+    }
+
+    private static JsonNode valueOf(Text target, String reference, String key, List<String> chain) {
+        if (!target.parsed) {
+            target.tree = ContentParser.treeIfAny(target.entry.getType(), target.entry.getContent());
+            target.parsed = true;
+        }
+        JsonNode tree = target.tree;
+        JsonNode value = tree == null ? null : TreePath.find(tree, key);
+        if (value == null) {
+            throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)
+                    + " (expected: a key that exists in an entry of type json, yaml, toml or properties)");
+        }
+        return value;
+    }
+
+    private static String text(JsonNode value) {
+        String text = TreePath.text(value, Limits.VALUE_BYTES);
+        if (text == null) {
+            throw tooLong();
+        }
+        return text;
+    }
+
+    private static void limit(int length) {
+        if (length > Limits.VALUE_BYTES) {
+            throw tooLong();
+        }
+    }
+
+    private static StoreException tooLong() {
+        return unresolved("content after replacing placeholders: more than " + Limits.VALUE_BYTES
+                + " characters (expected: fewer)");
+    }
+
+    private static StoreException unresolved(String message) {
+        return new StoreException(ErrorCode.PLACEHOLDER_UNRESOLVED, message);
+    }
+}

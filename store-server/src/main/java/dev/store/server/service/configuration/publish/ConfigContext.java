@@ -1,0 +1,22 @@
+package dev.store.server.service.configuration.publish;
+
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.records.Records;
+import dev.store.server.service.configuration.state.ConfigView;
+
+/**
+ * The dependencies that all calls of the configuration service share.
+ *
+ * @param authorizer checks the permission for entries that placeholders refer to
+ */
+public record ConfigContext(
+        ConfigView view,
+        Records records,
+        ResponseHeaders headers,
+        ReadPool pool,
+        OptimisticTxnRunner txnRunner,
+        PublishValidator validator,
+        VersionExpiry expiry,
+        Authorizer authorizer) {}

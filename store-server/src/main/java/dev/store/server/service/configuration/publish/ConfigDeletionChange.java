@@ -1,0 +1,82 @@
+package dev.store.server.service.configuration.publish;
+
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigDeleteResponse;
+import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import dev.store.server.service.configuration.state.VersionNumbers;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes entries by writing a tombstone version, so that version numbers continue and the history shows who deleted
+ * them.
+ */
+public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<ConfigDeleteResponse> {
+    /** One entry to delete. */
+    public record Item(EntryName name, ConfigDeletion wanted) {}
+
+    private final ConfigContext parts;
+    private final Caller caller;
+    private final List<Item> items;
+    private final ConfigEntry attribution;
+
+    /**
+     * @param attribution carries the author and the comment
+     */
+    public ConfigDeletionChange(Caller caller, ConfigContext parts, List<Item> items, ConfigEntry attribution) {
+        this.parts = parts;
+        this.caller = caller;
+        this.items = items;
+        this.attribution = attribution;
+    }
+
+    @Override
+    public CompletableFuture<OptimisticTxnRunner.Plan<ConfigDeleteResponse>> plan(long revision) {
+        RecordCommand command = RecordCommand.by(caller);
+        for (Item item : items) {
+            EntryState state = parts.view().entry(item.name);
+            if (state == null || (!state.exists() && state.canary() == null)) {
+                throw ConfigKeyspaceReader.notFound(item.name);
+            }
+            PublishValidator.requireNoCanary(item.name, state);
+            PublishValidator.requireVersion(item.name, state, item.wanted.hasExpectedVersion() ? item.wanted.getExpectedVersion() : null);
+            long number = VersionNumbers.next(state, parts.headers().incarnation());
+            long firstKept = parts.validator().firstKept(item.name, state, 1, number, 0);
+            PublishValidator.requireUnchanged(command, item.name, state);
+            command.putReturningPrevious(
+                    item.name.key(RecordKind.CONFIG),
+                    VersionNumbers.with(state, number)
+                            .record(firstKept)
+                            .setNewestVersion(number)
+                            .setDeleted(true)
+                            .build());
+            command.put(
+                    item.name.versionKey(number),
+                    EntryVersion.record(attribution.toBuilder()
+                            .setCause(ConfigCause.CONFIG_CAUSE_DELETE)
+                            .setFromAddress(caller.address())
+                            .setFromInterface(caller.recordedVia())
+                            .build()));
+            PublishValidator.deleteOldVersions(command, item.name, state, firstKept);
+        }
+        items.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
+        return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(command));
+    }
+
+    @Override
+    public ConfigDeleteResponse response(CommandResult result) {
+        return ConfigDeleteResponse.newBuilder()
+                .setHeader(parts.headers().at(result.getRevision()))
+                .addAllOutcomes(Publication.outcomes(result))
+                .build();
+    }
+}

@@ -1,0 +1,284 @@
+package dev.store.server.service.configuration.publish;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.TxnOpResult;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.format.SpringReading;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import dev.store.server.service.configuration.state.VersionNumbers;
+import io.grpc.MethodDescriptor;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+
+/** Publishes one or more entries in a single transaction. */
+public final class Publication implements OptimisticTxnRunner.Change<ConfigPublishResponse> {
+    /**
+     * A request to publish.
+     *
+     * @param drafts the entries
+     * @param cause the operation that creates the versions
+     * @param fromVersion for a rollback, the version that the content comes from
+     * @param author the author that the publisher states
+     * @param comment the publisher's comment
+     * @param by the caller, which also gives the namespace
+     * @param force whether to create a version even if nothing changes
+     */
+    public record Request(
+            List<Item> drafts,
+            ConfigCause cause,
+            long fromVersion,
+            String author,
+            String comment,
+            Caller by,
+            boolean force) {}
+
+    /** One entry to publish. */
+    public record Item(EntryName name, ConfigDraft draft) {}
+
+    private final ConfigContext parts;
+    private final Request order;
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
+
+    public Publication(ConfigContext parts, Request order) {
+        this.parts = parts;
+        this.order = order;
+    }
+
+    @Override
+    public CompletableFuture<OptimisticTxnRunner.Plan<ConfigPublishResponse>> plan(long revision) {
+        return parts.expiry()
+                .oldestToKeep(order.drafts.stream().map(Item::name).toList())
+                .thenCompose(young -> {
+                    boolean heavy = order.drafts.stream().anyMatch(this::heavy);
+                    return heavy
+                            ? parts.pool().submit(() -> plan(revision, young))
+                            : CompletableFuture.completedFuture(plan(revision, young));
+                });
+    }
+
+    private boolean heavy(Item item) {
+        ConfigEntry kept = kept(parts.view().entry(item.name));
+        ConfigType type = kept != null && (item.draft.getKeepMetadata() || item.draft.getKeepType())
+                ? kept.getType()
+                : item.draft.getType();
+        return parts.validator().isExpensive(item.name, type, item.draft.getContent());
+    }
+
+    /** The current version, from which a draft may inherit metadata; null if there is none. */
+    private static @Nullable ConfigEntry kept(@Nullable EntryState state) {
+        return state != null && state.newest() != null && state.exists()
+                ? state.newest().entry()
+                : null;
+    }
+
+    private OptimisticTxnRunner.Plan<ConfigPublishResponse> plan(long revision, Map<EntryName, Long> young) {
+        RecordCommand command = RecordCommand.by(order.by);
+        ConfigPublishResponse.Builder unchanged =
+                ConfigPublishResponse.newBuilder().setHeader(parts.headers().at(revision));
+        boolean changes = false;
+        Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
+        for (Item item : order.drafts) {
+            EntryState state = parts.view().entry(item.name);
+            ConfigEntry next = next(item, state);
+            versions.put(item.name, next);
+            boolean differs = order.force || differs(state, next);
+            PublishValidator.requireUnchanged(command, item.name, state);
+            if (differs) {
+                changes = true;
+                put(command, item.name, state, next, young.getOrDefault(item.name, 1L));
+            }
+            long before = state == null ? 0 : state.newestNumber();
+            unchanged.addOutcomes(ConfigOutcome.newBuilder()
+                    .setKey(item.name.toKey())
+                    .setVersion(before)
+                    .setPreviousVersion(before));
+        }
+        if (!changes) {
+            return OptimisticTxnRunner.Plan.unchanged(unchanged.addAllWarnings(warnings).build());
+        }
+        checkTogether(versions, command, revision);
+        PublishValidator.requireNoNewSchema(command, order.drafts.stream().map(Item::name).toList(), revision);
+        order.drafts.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
+        return OptimisticTxnRunner.Plan.of(command);
+    }
+
+    /** Checks the new versions against the other entries of their groups, and guards the command against changes of those. */
+    void checkTogether(Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
+        MethodDescriptor<?, ?> method =
+                switch (order.cause) {
+                    case CONFIG_CAUSE_GRAY -> ConfigGrpc.getStartGrayMethod();
+                    case CONFIG_CAUSE_ROLLBACK -> ConfigGrpc.getRollbackMethod();
+                    default -> ConfigGrpc.getPublishMethod();
+                };
+        parts.validator().checkTogether(order.by, method.getFullMethodName(), versions, command, revision);
+    }
+
+    private void put(RecordCommand command, EntryName name, @Nullable EntryState state, ConfigEntry next, long young) {
+        long firstKept = parts.validator().firstKept(name, state, young, next.getVersion(), 0);
+        command.putReturningPrevious(
+                name.key(RecordKind.CONFIG),
+                VersionNumbers.with(state, next.getVersion())
+                        .record(firstKept)
+                        .setNewestVersion(next.getVersion())
+                        .build());
+        command.put(name.versionKey(next.getVersion()), EntryVersion.record(next));
+        PublishValidator.deleteOldVersions(command, name, state, firstKept);
+    }
+
+    /** Builds the next version. Fails on a version conflict, an active canary release or invalid content. */
+    ConfigEntry next(Item item, @Nullable EntryState state) {
+        ConfigDraft draft = item.draft;
+        PublishValidator.requireVersion(item.name, state, draft.hasExpectedVersion() ? draft.getExpectedVersion() : null);
+        PublishValidator.requireNoCanary(item.name, state);
+        return version(item, state, order);
+    }
+
+    /** Builds a version from a draft. Fails if the content is invalid. */
+    ConfigEntry version(Item item, @Nullable EntryState state, Request from) {
+        ConfigDraft draft = item.draft;
+        ConfigEntry.Builder next = ConfigEntry.newBuilder()
+                .setVersion(VersionNumbers.next(state, parts.headers().incarnation()))
+                .setType(draft.getType())
+                .setContent(draft.getContent())
+                .putAllLabels(draft.getLabelsMap())
+                .setDescription(draft.getDescription())
+                .setChecksum(sha256(draft.getContent()))
+                .setSizeBytes(draft.getContent().size())
+                .setCause(from.cause)
+                .setFromVersion(from.fromVersion)
+                .setAuthor(from.author)
+                .setComment(from.comment)
+                .setFromAddress(from.by.address())
+                .setFromInterface(from.by.recordedVia());
+        ConfigEntry kept = kept(state);
+        if (kept != null) {
+            boolean all = draft.getKeepMetadata();
+            if (all || draft.getKeepType()) {
+                next.setType(kept.getType());
+            }
+            if (all || draft.getKeepLabels()) {
+                next.clearLabels().putAllLabels(kept.getLabelsMap());
+            }
+            if (all || draft.getKeepDescription()) {
+                next.setDescription(kept.getDescription());
+            }
+        }
+        parts.validator().content(item.name, next.getType(), draft.getContent()).ifPresent(difference -> {
+            // A rollback restores content that applications have already run with.
+            if (item.name.group().equals(SpringReading.GROUP) && from.cause != ConfigCause.CONFIG_CAUSE_ROLLBACK) {
+                throw new StoreException(
+                        ErrorCode.SCHEMA_VIOLATED,
+                        "content of " + item.name + ": " + difference,
+                        Map.of("path", "", "reason", difference),
+                        null);
+            }
+            warnings.add(item.name + ": " + difference);
+        });
+        return next.build();
+    }
+
+    /** The warnings about the versions that have been planned. */
+    Set<String> warnings() {
+        return warnings;
+    }
+
+    static boolean differs(@Nullable EntryState state, ConfigEntry next) {
+        if (state == null || state.newest() == null || !state.exists()) {
+            return true;
+        }
+        ConfigEntry present = state.newest().entry();
+        return present.getType() != next.getType()
+                || present.getSizeBytes() != next.getSizeBytes()
+                || !present.getChecksum().equals(next.getChecksum())
+                || !present.getLabelsMap().equals(next.getLabelsMap())
+                || !present.getDescription().equals(next.getDescription());
+    }
+
+    @Override
+    public ConfigPublishResponse response(CommandResult result) {
+        return response(parts, result).toBuilder().addAllWarnings(warnings).build();
+    }
+
+    static ConfigPublishResponse response(ConfigContext parts, CommandResult result) {
+        return ConfigPublishResponse.newBuilder()
+                .setHeader(parts.headers().at(result.getRevision()))
+                .addAllOutcomes(outcomes(result))
+                .build();
+    }
+
+    /**
+     * Derives the outcome for each entry from the reads at the end of the transaction. It uses only the result, so it
+     * also works on the stored result of an idempotent retry.
+     */
+    static List<ConfigOutcome> outcomes(CommandResult result) {
+        Map<ByteString, KeyValue> previous = new HashMap<>();
+        List<ConfigOutcome> outcomes = new ArrayList<>();
+        for (TxnOpResult op : result.getTxn().getResultsList()) {
+            if (op.hasPut() && op.getPut().hasPrevious()) {
+                previous.put(op.getPut().getPrevious().getKey(), op.getPut().getPrevious());
+            } else if (op.hasRange()) {
+                KeyValue entry = op.getRange().getEntries(0);
+                EntryName name = EntryName.of("", entry.getKey());
+                ConfigRecord after = parse(name, entry.getValue());
+                boolean changed = entry.getModRevision() == result.getRevision();
+                KeyValue old = previous.get(entry.getKey());
+                ConfigRecord before = old == null ? ConfigRecord.getDefaultInstance() : parse(name, old.getValue());
+                outcomes.add(ConfigOutcome.newBuilder()
+                        .setKey(name.toKey())
+                        .setVersion(after.getNewestVersion())
+                        .setPreviousVersion(
+                                !changed
+                                        ? after.getNewestVersion()
+                                        : before.getDeleted() ? 0 : before.getNewestVersion())
+                        .setChanged(changed)
+                        .build());
+            }
+        }
+        return outcomes;
+    }
+
+    static ConfigRecord parse(EntryName name, ByteString value) {
+        try {
+            return ConfigRecord.parseFrom(value);
+        } catch (InvalidProtocolBufferException e) {
+            throw ConfigKeyspaceReader.corrupt(name, e);
+        }
+    }
+
+    public static ByteString sha256(ByteString content) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            content.asReadOnlyByteBufferList().forEach(digest::update);
+            return ByteString.copyFrom(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK must support SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.store.server.service.configuration.publish;
+
+import dev.store.api.v1.ConfigSetRetentionRequest;
+import dev.store.api.v1.ConfigSetRetentionResponse;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import java.util.concurrent.CompletableFuture;
+
+/** Stores the retention policy of an entry or group. The next publication of each entry applies it. */
+public final class Retentions {
+    private final ConfigContext parts;
+
+    public Retentions(ConfigContext parts) {
+        this.parts = parts;
+    }
+
+    public CompletableFuture<ConfigSetRetentionResponse> set(Caller caller, ConfigSetRetentionRequest request) {
+        EntryName target = ConfigRequests.entryOrGroup(caller.namespace(), request.getGroup(), request.getName());
+        ConfigRequests.retention(request.getRetention());
+        RecordCommand command = RecordCommand.by(caller);
+        if (request.hasRetention()) {
+            command.put(
+                    target.key(RecordKind.CONFIG_POLICY),
+                    ConfigPolicyRecord.newBuilder()
+                            .setMaxVersions(request.getRetention().getMaxVersions())
+                            .setMaxAgeMs(request.getRetention().getMaxAgeMs())
+                            .build());
+        } else {
+            command.delete(target.key(RecordKind.CONFIG_POLICY));
+        }
+        var stored = parts.txnRunner().run(caller, new OptimisticTxnRunner.Change<ConfigSetRetentionResponse>() {
+            @Override
+            public CompletableFuture<OptimisticTxnRunner.Plan<ConfigSetRetentionResponse>> plan(long revision) {
+                return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(command));
+            }
+
+            @Override
+            public ConfigSetRetentionResponse response(CommandResult result) {
+                return ConfigSetRetentionResponse.newBuilder()
+                        .setHeader(parts.headers().at(result.getRevision()))
+                        .build();
+            }
+        });
+        // A publication reads the retention from the view without a transaction condition, so wait until the view has
+        // it.
+        return stored.thenCompose(response ->
+                parts.txnRunner().awaitViews(response.getHeader().getRevision()).thenApply(shown -> response));
+    }
+}

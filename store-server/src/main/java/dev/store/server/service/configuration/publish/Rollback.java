@@ -1,0 +1,77 @@
+package dev.store.server.service.configuration.publish;
+
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigRollbackRequest;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Publishes an old version as a new one. The old version is read during planning, because the first attempt may have
+ * deleted it, and a retry must still get the original response.
+ */
+public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishResponse> {
+    private final ConfigContext parts;
+    private final EntryName name;
+    private final ConfigRollbackRequest request;
+    private final Caller caller;
+
+    public Rollback(Caller caller, ConfigContext parts, EntryName name, ConfigRollbackRequest request) {
+        this.parts = parts;
+        this.name = name;
+        this.request = request;
+        this.caller = caller;
+    }
+
+    @Override
+    public CompletableFuture<OptimisticTxnRunner.Plan<ConfigPublishResponse>> plan(long revision) {
+        return parts.records()
+                .reads()
+                .large(ReadOptions.getDefaultInstance(), view -> old(new ConfigKeyspaceReader(view)))
+                .thenCompose(old -> new Publication(parts, order(old)).plan(revision));
+    }
+
+    private ConfigEntry old(ConfigKeyspaceReader stored) {
+        ConfigEntry old = stored.version(name, request.getToVersion());
+        if (old.getDeleted()) {
+            throw ConfigRequests.invalid(
+                    "to_version",
+                    String.valueOf(request.getToVersion()),
+                    "a version with content; this version is a deletion");
+        }
+        return old;
+    }
+
+    private Publication.Request order(ConfigEntry old) {
+        ConfigDraft.Builder draft = ConfigDraft.newBuilder()
+                .setKey(request.getKey())
+                .setType(old.getType())
+                .setContent(old.getContent())
+                .putAllLabels(old.getLabelsMap())
+                .setDescription(old.getDescription());
+        if (request.hasExpectedVersion()) {
+            draft.setExpectedVersion(request.getExpectedVersion());
+        }
+        return new Publication.Request(
+                List.of(new Publication.Item(name, draft.build())),
+                ConfigCause.CONFIG_CAUSE_ROLLBACK,
+                old.getVersion(),
+                request.getAuthor(),
+                request.getComment(),
+                caller,
+                false);
+    }
+
+    @Override
+    public ConfigPublishResponse response(CommandResult result) {
+        return Publication.response(parts, result);
+    }
+}

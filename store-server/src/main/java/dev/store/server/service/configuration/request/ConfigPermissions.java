@@ -1,0 +1,114 @@
+package dev.store.server.service.configuration.request;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.api.v1.ConfigSubscription;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.auth.MethodPermission;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The permissions that configuration requests require. Permissions name an entry as GROUP/NAME, and a group as GROUP/.
+ */
+public final class ConfigPermissions {
+    private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
+
+    /** A dry run returns a diff against the current content, so it also requires read permission. */
+    public static final MethodPermission<ConfigPublishRequest> PUBLISH = new MethodPermission<>(
+            (permissions, caller, request) -> {
+                for (ConfigDraft draft : request.getDraftsList()) {
+                    NameRange entry = entry(draft.getKey());
+                    permissions.require(RequiredPermission.write(KIND, caller.namespace(), entry));
+                    if (request.getDryRun()) {
+                        permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry));
+                    }
+                }
+                // The service rejects an empty list as invalid.
+                permissions.requireAny();
+            },
+            ConfigPublishRequest::getDryRun,
+            false);
+
+    public static final MethodPermission<ConfigDeleteRequest> DELETE = MethodPermission.writeEach(KIND, request -> request.getDeletionsList().stream()
+            .map(deletion -> entry(deletion.getKey()))
+            .toList());
+
+    public static final MethodPermission<ConfigSubscribeRequest> SUBSCRIBE = MethodPermission.reads((permissions, caller, request) -> {
+        if (!request.hasStart()) {
+            // An acknowledgement is accepted only for an entry that the subscription covers.
+            permissions.requireAny();
+            return;
+        }
+        ConfigSubscription start = request.getStart();
+        String namespace = caller.in(start.getNamespace()).namespace();
+        for (NameRange names : names(start)) {
+            permissions.require(RequiredPermission.read(KIND, namespace, names));
+        }
+    });
+
+    public static final MethodPermission<ConfigListRequest> LIST =
+            MethodPermission.read(KIND, request -> group(request.getGroup(), request.getNamePrefix()));
+
+    public static final MethodPermission<ConfigStartGrayRequest> START_GRAY = MethodPermission.write(
+            KIND, request -> entry(request.hasDraft() ? request.getDraft().getKey() : request.getKey()));
+
+    private ConfigPermissions() {}
+
+    /** Requires read permission on one entry. */
+    public static <Q> MethodPermission<Q> read(Function<Q, ConfigKey> key) {
+        return MethodPermission.read(KIND, request -> entry(key.apply(request)));
+    }
+
+    /** The read permission for an entry that a request refers to indirectly. */
+    public static RequiredPermission readPermission(EntryName name) {
+        return RequiredPermission.read(KIND, name.namespace(), NameRange.of(name.group() + "/" + name.name()));
+    }
+
+    /** Requires read permission on a group, or on all groups if the group is empty. */
+    public static <Q> MethodPermission<Q> readGroup(Function<Q, String> group) {
+        return MethodPermission.read(KIND, request -> group(group.apply(request), ""));
+    }
+
+    /** Requires write permission on one entry. */
+    public static <Q> MethodPermission<Q> write(Function<Q, ConfigKey> key) {
+        return MethodPermission.write(KIND, request -> entry(key.apply(request)));
+    }
+
+    /** Requires manage permission on an entry or a whole group. */
+    public static <Q> MethodPermission<Q> manage(Function<Q, String> group, Function<Q, String> name) {
+        return MethodPermission.manage(KIND, request -> {
+            String named = name.apply(request);
+            return named.isEmpty() ? group(group.apply(request), "") : NameRange.of(group.apply(request) + "/" + named);
+        });
+    }
+
+    /** The entries of a group that have a name prefix. */
+    static NameRange group(String group, String namePrefix) {
+        return group.isEmpty() ? NameRange.ALL : NameRange.prefix(ByteString.copyFromUtf8(group + "/" + namePrefix));
+    }
+
+    static NameRange entry(ConfigKey key) {
+        return NameRange.of(key.getGroup() + "/" + key.getName());
+    }
+
+    /** The names that a subscription covers: the whole namespace if it lists no entry and no group. */
+    private static List<NameRange> names(ConfigSubscription start) {
+        if (start.getEntriesCount() == 0 && start.getGroupsCount() == 0) {
+            return List.of(NameRange.ALL);
+        }
+        return Stream.concat(
+                        start.getEntriesList().stream().map(ConfigPermissions::entry),
+                        start.getGroupsList().stream().map(group -> group(group, "")))
+                .toList();
+    }
+}

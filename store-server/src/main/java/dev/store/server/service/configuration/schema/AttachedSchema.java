@@ -1,0 +1,70 @@
+package dev.store.server.service.configuration.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.v1.ConfigSchemaRecord;
+import dev.store.server.service.configuration.request.EntryName;
+import java.lang.ref.SoftReference;
+import java.util.List;
+import java.util.Map;
+
+/** A schema that is attached to an entry or a group. It is compiled lazily. */
+public final class AttachedSchema {
+    private final EntryName name;
+    private final ConfigSchemaRecord record;
+    private final long revision;
+    private final long atMs;
+    /** The compiled schema is many times larger than its text, so it may be dropped under memory pressure. */
+    private volatile SoftReference<JsonSchema> compiled = new SoftReference<>(null);
+
+    public AttachedSchema(EntryName name, ConfigSchemaRecord record, KeyRecord row) {
+        this.name = name;
+        this.record = record;
+        this.revision = row.modRevision();
+        this.atMs = row.modifiedAtMs();
+    }
+
+    /** Rejects content that violates the schema. */
+    public void check(EntryName entry, JsonNode content) {
+        List<JsonSchema.Violation> violations = schema().violations(content);
+        if (!violations.isEmpty()) {
+            JsonSchema.Violation first = violations.get(0);
+            String more = violations.size() > 1 ? ", and " + (violations.size() - 1) + " more" : "";
+            throw new StoreException(
+                    ErrorCode.SCHEMA_VIOLATED,
+                    "content of " + entry + " at \"" + first.path() + "\": " + first.reason() + more
+                            + " (expected: content that satisfies the schema of " + name + ")",
+                    Map.of("path", first.path(), "reason", first.reason(), "schema", name.toString()),
+                    null);
+        }
+    }
+
+    private JsonSchema schema() {
+        JsonSchema known = compiled.get();
+        if (known == null) {
+            // Concurrent first uses may compile it twice, which is harmless.
+            known = JsonSchema.compile(record.getSchema());
+            compiled = new SoftReference<>(known);
+        }
+        return known;
+    }
+
+    public int sizeBytes() {
+        return record.getSerializedSize();
+    }
+
+    public ConfigSchema toProto() {
+        return ConfigSchema.newBuilder()
+                .setGroup(name.group())
+                .setName(name.name())
+                .setSchema(record.getSchema())
+                .setAuthor(record.getAuthor())
+                .setComment(record.getComment())
+                .setSetAtMs(atMs)
+                .setRevision(revision)
+                .build();
+    }
+}

@@ -1,0 +1,169 @@
+package dev.store.server.service.configuration.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.v1.ConfigGrayRecord;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.service.configuration.request.EntryName;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads configuration from one keyspace view: old versions, and content that the in-memory view does not hold. */
+public final class ConfigKeyspaceReader {
+    private final KeyspaceView view;
+    /** The revision to read at; 0 means the view's revision. */
+    private final long revision;
+
+    public ConfigKeyspaceReader(KeyspaceView view) {
+        this(view, 0);
+    }
+
+    /** Reads at a past revision; 0 means the view's revision. */
+    public ConfigKeyspaceReader(KeyspaceView view, long revision) {
+        this.view = view;
+        this.revision = revision;
+    }
+
+    public long revision() {
+        return revision == 0 ? view.revision() : revision;
+    }
+
+    /** The record of an entry. Fails with {@code CONFIG_NOT_FOUND} if the entry has never existed. */
+    public ConfigRecord entry(EntryName name) {
+        return find(name).orElseThrow(() -> notFound(name));
+    }
+
+    public Optional<ConfigRecord> find(EntryName name) {
+        return row(name, name.key(RecordKind.CONFIG)).map(row -> parse(name, row));
+    }
+
+    /** A version of an entry. Fails with {@code VERSION_NOT_FOUND} if it never existed or was deleted by retention. */
+    public ConfigEntry version(EntryName name, long number) {
+        return findVersion(name, number).orElseThrow(() -> versionNotFound(name, number));
+    }
+
+    public Optional<ConfigEntry> findVersion(EntryName name, long number) {
+        return row(name, name.versionKey(number))
+                .map(row -> EntryVersion.read(name, number, row).entry());
+    }
+
+    /** The number of the last non-canary version before {@code number}; 0 if none is retained. */
+    public long previousStableVersion(EntryName name, ConfigRecord record, long number) {
+        VersionNumbers numbers = VersionNumbers.of(record);
+        long before = numbers.before(number, 1);
+        while (before >= Math.max(1, record.getFirstKept())) {
+            ConfigEntry version = findVersion(name, before).orElse(null);
+            if (version != null && !version.getGray()) {
+                return before;
+            }
+            before = numbers.before(before, 1);
+        }
+        return 0;
+    }
+
+    /** The number of the version that an instance should get; 0 if the entry does not exist for it. */
+    public long versionFor(EntryName name, ConfigRecord record, CanaryCandidate instance) {
+        if (record.getGrayVersion() != 0) {
+            Optional<KeyRecord> row = row(name, name.key(RecordKind.CONFIG_GRAY));
+            if (row.isPresent()) {
+                ConfigGrayRecord gray = parseGray(name, row.get());
+                if (name.canaryRule(gray.getRule()).selects(instance)) {
+                    return gray.getVersion();
+                }
+            }
+        }
+        return record.getDeleted() ? 0 : record.getNewestVersion();
+    }
+
+    /** Scans an inclusive range of versions in ascending order, until the reader returns false. */
+    public void versions(EntryName name, long from, long to, BiPredicate<Long, KeyRecord> reader) {
+        scan(name.namespace(), name.versionKey(from), name.versionKey(to + 1), (key, row) -> {
+            return reader.test(RecordKey.number(key), row);
+        });
+    }
+
+    /**
+     * Scans the entries of a group that follow {@code after}, until the reader returns false. An empty group means all
+     * groups.
+     */
+    public void entries(
+            String namespace, String group, @Nullable EntryName after, BiPredicate<EntryName, ConfigRecord> reader) {
+        ByteString prefix = group.isEmpty() ? RecordKey.of(RecordKind.CONFIG) : RecordKey.of(RecordKind.CONFIG, group);
+        ByteString start = after == null ? prefix : KeyRange.successor(after.key(RecordKind.CONFIG));
+        if (ByteString.unsignedLexicographicalComparator().compare(start, prefix) < 0) {
+            start = prefix;
+        }
+        ByteString end = KeyRange.successor(prefix);
+        if (ByteString.unsignedLexicographicalComparator().compare(start, end) < 0) {
+            scan(namespace, start, end, (key, row) -> {
+                EntryName name = EntryName.of(namespace, key);
+                return reader.test(name, parse(name, row));
+            });
+        }
+    }
+
+    private void scan(String namespace, ByteString start, ByteString end, BiPredicate<ByteString, KeyRecord> reader) {
+        Scope scope = Scope.records(namespace);
+        try (KeyspaceView.KeyCursor cursor = view.scan(new KeyRange(scope.key(start), scope.key(end)), revision)) {
+            while (cursor.next()) {
+                if (!reader.test(ScopedKey.key(cursor.scopedKey()), cursor.keyRecord())) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private Optional<KeyRecord> row(EntryName name, ByteString key) {
+        return view.get(Scope.records(name.namespace()).key(key), revision);
+    }
+
+    static ConfigRecord parse(EntryName name, KeyRecord row) {
+        try {
+            return ConfigRecord.parseFrom(row.value());
+        } catch (InvalidProtocolBufferException e) {
+            throw corrupt(name, e);
+        }
+    }
+
+    static ConfigGrayRecord parseGray(EntryName name, KeyRecord row) {
+        try {
+            return ConfigGrayRecord.parseFrom(row.value());
+        } catch (InvalidProtocolBufferException e) {
+            throw corrupt(name, e);
+        }
+    }
+
+    /** Only members write records, so a record that cannot be parsed is a bug. */
+    public static IllegalStateException corrupt(EntryName name, InvalidProtocolBufferException cause) {
+        return new IllegalStateException("a record of configuration entry " + name + " cannot be parsed", cause);
+    }
+
+    public static StoreException notFound(EntryName name) {
+        return new StoreException(
+                ErrorCode.CONFIG_NOT_FOUND,
+                "entry: " + name + " (expected: an existing entry in namespace " + name.namespace() + ")");
+    }
+
+    private StoreException versionNotFound(EntryName name, long number) {
+        ConfigRecord record = entry(name);
+        return new StoreException(
+                ErrorCode.VERSION_NOT_FOUND,
+                "version: " + number + " of " + name + " (expected: " + Math.max(1, record.getFirstKept()) + " to "
+                        + record.getLastVersion() + ", the retained versions)",
+                Map.of("first_kept", String.valueOf(Math.max(1, record.getFirstKept()))),
+                null);
+    }
+}

@@ -1,0 +1,102 @@
+package dev.store.server.service.configuration.state;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.v1.ConfigLabel;
+import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.core.records.RecordCreator;
+import dev.store.server.service.configuration.request.EntryName;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One version of an entry as an API message, built once and shared by all readers.
+ *
+ * @param entry the version; without content unless {@code cached} is true
+ * @param cached whether the content is cached; otherwise it must be read from the keyspace
+ */
+public record EntryVersion(ConfigEntry entry, boolean cached) {
+    public long number() {
+        return entry.getVersion();
+    }
+
+    public boolean deleted() {
+        return entry.getDeleted();
+    }
+
+    public EntryVersion withoutContent() {
+        return cached && entry.getSizeBytes() > 0
+                ? new EntryVersion(entry.toBuilder().clearContent().build(), false)
+                : this;
+    }
+
+    /** Returns a copy with the canary flag set or cleared. */
+    EntryVersion withCanary(boolean withCanary) {
+        return entry.getGray() == withCanary
+                ? this
+                : new EntryVersion(entry.toBuilder().setGray(withCanary).build(), cached);
+    }
+
+    public static EntryVersion read(EntryName name, long number, KeyRecord row) {
+        ConfigVersionRecord record;
+        try {
+            record = ConfigVersionRecord.parseFrom(row.value());
+        } catch (InvalidProtocolBufferException e) {
+            throw ConfigKeyspaceReader.corrupt(name, e);
+        }
+        RecordCreator maker = RecordCreator.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
+        ConfigEntry.Builder entry = ConfigEntry.newBuilder()
+                .setKey(name.toKey())
+                .setVersion(number)
+                .setType(record.getType())
+                .setContent(record.getContent())
+                .setDescription(record.getDescription())
+                .setChecksum(record.getChecksum())
+                .setSizeBytes(record.getContent().size())
+                .setCause(record.getCause())
+                .setFromVersion(record.getFromVersion())
+                .setPrincipal(maker.principal())
+                .setAuthor(record.getAuthor())
+                .setComment(record.getComment())
+                .setFromAddress(maker.address())
+                .setFromInterface(maker.via())
+                // Use the creation time, because a promotion rewrites the row later.
+                .setPublishedAtMs(row.createdAtMs())
+                .setRevision(row.createRevision())
+                .setGray(record.getGray())
+                .setDeleted(record.getCause() == ConfigCause.CONFIG_CAUSE_DELETE);
+        for (ConfigLabel label : record.getLabelsList()) {
+            entry.putLabels(label.getName(), label.getValue());
+        }
+        return new EntryVersion(entry.build(), true);
+    }
+
+    /** The record for rewriting a version. It names the original publisher, since another caller writes the row. */
+    public static ConfigVersionRecord rewrittenRecord(ConfigEntry entry) {
+        return record(entry).toBuilder()
+                .setPrincipal(RecordCreator.stored(entry.getPrincipal()))
+                .build();
+    }
+
+    /** Converts a version to its record, without the fields that the keyspace maintains itself. */
+    public static ConfigVersionRecord record(ConfigEntry entry) {
+        ConfigVersionRecord.Builder record = ConfigVersionRecord.newBuilder()
+                .setType(entry.getType())
+                .setContent(entry.getContent())
+                .setDescription(entry.getDescription())
+                .setChecksum(entry.getChecksum())
+                .setCause(entry.getCause())
+                .setFromVersion(entry.getFromVersion())
+                .setAuthor(entry.getAuthor())
+                .setComment(entry.getComment())
+                .setFromAddress(entry.getFromAddress())
+                .setFromInterface(entry.getFromInterface())
+                .setGray(entry.getGray());
+        for (Map.Entry<String, String> label : new TreeMap<>(entry.getLabelsMap()).entrySet()) {
+            record.addLabels(ConfigLabel.newBuilder().setName(label.getKey()).setValue(label.getValue()));
+        }
+        return record.build();
+    }
+}

@@ -1,0 +1,233 @@
+package dev.store.server.service.configuration.subscription;
+
+import dev.store.api.Limits;
+import dev.store.api.v1.ConfigAck;
+import dev.store.api.v1.ConfigInstance;
+import dev.store.api.v1.ConfigKnown;
+import dev.store.api.v1.ConfigReceipt;
+import dev.store.api.v1.ConfigSubscription;
+import dev.store.raft.Caller;
+import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigView;
+import dev.store.server.service.configuration.state.EntryState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one subscription: the instance, its entries, its pending changes and its acknowledged versions.
+ * Thread-safe.
+ */
+final class ConfigSubscriberState {
+    /** The subscribed entries that one revision changed. */
+    record Batch(long revision, List<EntryState> states) {}
+
+    private record Running(long version, long atMs, String failure) {}
+
+    private final String namespace;
+    private final ConfigInstance description;
+    private final CanaryCandidate instance;
+    private final Set<EntryName> entries = new HashSet<>();
+    private final Set<EntryName> groups = new HashSet<>();
+    private final boolean withJson;
+    private final Runnable onWork;
+    private final Runnable onStop;
+
+    private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+    private boolean lagged;
+
+    private final Map<EntryName, Long> sent = new ConcurrentHashMap<>();
+    private final Map<EntryName, Running> running = new ConcurrentHashMap<>();
+    private final Map<EntryName, Long> known = new HashMap<>();
+
+    /**
+     * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.
+     *
+     * @param subscription the validated request
+     * @param onWork runs on the feed thread when a change is queued
+     * @param onStop runs when the node stops
+     */
+    ConfigSubscriberState(Caller caller, ConfigSubscription subscription, Runnable onWork, Runnable onStop) {
+        this.namespace = caller.namespace();
+        this.instance = CanaryCandidate.of(subscription.getInstance(), caller.address());
+        this.description = subscription.getInstance().getAddress().isEmpty()
+                ? subscription.getInstance().toBuilder()
+                        .setAddress(caller.address())
+                        .build()
+                : subscription.getInstance();
+        this.withJson = subscription.getWithJson();
+        this.onWork = onWork;
+        this.onStop = onStop;
+        subscription.getEntriesList().forEach(key -> entries.add(EntryName.of(namespace, key)));
+        subscription.getGroupsList().forEach(group -> groups.add(new EntryName(namespace, group, "")));
+        if (entries.isEmpty() && groups.isEmpty()) {
+            groups.add(new EntryName(namespace, "", ""));
+        }
+        for (ConfigKnown version : subscription.getKnownList()) {
+            EntryName name = EntryName.of(namespace, version.getKey());
+            // Permissions were checked for the subscribed names only. A reaction to any other would reveal whether it
+            // exists.
+            if (covers(name)) {
+                known.put(name, version.getVersion());
+            }
+        }
+    }
+
+    private boolean covers(EntryName name) {
+        return entries.contains(name)
+                || groups.contains(name.wholeGroup())
+                || groups.contains(new EntryName(namespace, "", ""));
+    }
+
+    CanaryCandidate instance() {
+        return instance;
+    }
+
+    String namespace() {
+        return namespace;
+    }
+
+    Set<EntryName> entries() {
+        return entries;
+    }
+
+    Set<EntryName> groups() {
+        return groups;
+    }
+
+    boolean withJson() {
+        return withJson;
+    }
+
+    /**
+     * The current states of all subscribed entries. It includes an empty state for each entry that the subscriber knows
+     * but the view does not. A deleted entry leaves a tombstone, but an entry that was lost by restoring an older
+     * backup leaves nothing.
+     */
+    List<EntryState> currentStates(ConfigView view) {
+        List<EntryState> states = new ArrayList<>();
+        for (EntryName group : groups) {
+            for (EntryState state : view.entriesAfter(group, true).values()) {
+                boolean same = state.name().namespace().equals(group.namespace())
+                        && (group.group().isEmpty() || state.name().group().equals(group.group()));
+                if (!same) {
+                    break;
+                }
+                states.add(state);
+            }
+        }
+        for (EntryName name : entries) {
+            EntryState state = view.entry(name);
+            boolean inGroup = groups.contains(name.wholeGroup());
+            if (state != null && !inGroup) {
+                states.add(state);
+            }
+        }
+        known.keySet().stream()
+                .filter(name -> view.entry(name) == null)
+                .forEach(name -> states.add(EntryState.none(name)));
+        return states;
+    }
+
+    /** Whether the subscriber has versions, received from another member, that this view has not seen. */
+    boolean isAheadOf(ConfigView view) {
+        for (Map.Entry<EntryName, Long> version : known.entrySet()) {
+            EntryState state = view.entry(version.getKey());
+            if (state == null || state.record().getNewestVersion() < version.getValue()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The version that was last sent, or else the one that the subscriber reported at the start; null if none. */
+    @Nullable
+    Long knownVersion(EntryName name) {
+        Long version = sent.get(name);
+        return version != null ? version : known.get(name);
+    }
+
+    void sent(EntryName name, long version) {
+        sent.put(name, version);
+    }
+
+    void offer(long revision, List<EntryState> states) {
+        synchronized (waiting) {
+            if (!lagged) {
+                waiting.add(new Batch(revision, states));
+                if (waiting.size() > Limits.CONFIG_SUBSCRIBER_QUEUE) {
+                    waiting.clear();
+                    lagged = true;
+                }
+            }
+        }
+        onWork.run();
+    }
+
+    /** Marks the subscriber as lagged, because an unknown number of changes was skipped. */
+    void markLagged() {
+        synchronized (waiting) {
+            waiting.clear();
+            lagged = true;
+        }
+        onWork.run();
+    }
+
+    /** The next queued changes; null if there are none. */
+    @Nullable
+    Batch next() {
+        synchronized (waiting) {
+            return waiting.poll();
+        }
+    }
+
+    /** Returns and clears the flag that says that changes were dropped. */
+    boolean takeLagged() {
+        synchronized (waiting) {
+            boolean was = lagged;
+            lagged = false;
+            return was;
+        }
+    }
+
+    void acknowledged(ConfigAck ack, long atMs) {
+        EntryName name = EntryName.of(namespace, ack.getKey());
+        Running before = running.get(name);
+        running.put(
+                name,
+                ack.getFailure().isEmpty()
+                        ? new Running(ack.getVersion(), atMs, "")
+                        : new Running(before == null ? 0 : before.version, atMs, ack.getFailure()));
+    }
+
+    /** The number of entries whose last acknowledgement reported a failure, or success if {@code failed} is false. */
+    long countAcks(boolean failed) {
+        return running.values().stream()
+                .filter(run -> run.failure.isEmpty() != failed)
+                .count();
+    }
+
+    ConfigReceipt rolloutStatus(EntryName name) {
+        ConfigReceipt.Builder rolloutStatus = ConfigReceipt.newBuilder().setInstance(description);
+        Long version = knownVersion(name);
+        if (version != null) {
+            rolloutStatus.setSentVersion(version);
+        }
+        Running run = running.get(name);
+        if (run != null) {
+            rolloutStatus.setRunningVersion(run.version).setAcknowledgedAtMs(run.atMs).setFailure(run.failure);
+        }
+        return rolloutStatus.build();
+    }
+
+    void stop() {
+        onStop.run();
+    }
+}

@@ -1,0 +1,108 @@
+package dev.store.server.service.configuration.subscription;
+
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.quota.Quotas;
+import dev.store.server.core.records.Records;
+import dev.store.server.service.configuration.format.JsonCache;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.ConfigView;
+import dev.store.server.service.configuration.state.EntryVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** The dependencies that all subscriber streams share. */
+public record SubscriberContext(
+        ConfigView view,
+        Subscriptions subscriptions,
+        Records records,
+        ResponseHeaders headers,
+        JsonCache json,
+        LongSupplier clock,
+        Quotas quotas) {
+    /**
+     * The limit on the old versions of one entry that are replayed to a subscriber, in bytes. Beyond it, the subscriber
+     * gets a gap.
+     */
+    private static final long MAX_HISTORY_BYTES = 4L << 20;
+
+    /** How long a new subscriber waits for a majority. Well below the time after which the Java client starts from its cache. */
+    private static final long MAJORITY_TIMEOUT_MS = 1_000;
+
+    /**
+     * Completes once the view is loaded and shows at least this revision. If a majority responds, the view also shows everything that
+     * was published before the call. Without a majority, this member's last known state is better than none.
+     */
+    CompletableFuture<Long> fresh(long revision) {
+        return newest().copy()
+                .completeOnTimeout(0L, MAJORITY_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(noMajority -> 0L)
+                .thenCompose(caughtUp -> records.fresh(serializable(revision)));
+    }
+
+    /** Completes once the view shows every write that was acknowledged before the call. */
+    CompletableFuture<Long> newest() {
+        return records.fresh(ReadOptions.getDefaultInstance());
+    }
+
+    /**
+     * Old versions of an entry.
+     *
+     * @param entries the versions in order, with the target version last; empty if that one is no longer retained
+     * @param gap whether the versions in between are no longer retained, or too large in total
+     */
+    record History(List<ConfigEntry> entries, boolean gap) {}
+
+    /** Reads the versions of a delivery plan that are not in memory. */
+    CompletableFuture<History> history(EntryName name, DeliveryPlan plan, long revision) {
+        return records.reads().large(serializable(revision), view -> {
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+            List<ConfigEntry> entries = new ArrayList<>();
+            boolean gap = plan.from() > 0 && !between(stored, name, plan, entries);
+            if (gap) {
+                entries.clear();
+            }
+            EntryVersion last = Objects.requireNonNull(plan.version());
+            ConfigEntry target = last.cached()
+                    ? last.entry()
+                    : stored.findVersion(name, plan.number()).orElse(null);
+            if (target == null) {
+                return new History(List.of(), gap);
+            }
+            entries.add(target);
+            return new History(entries, gap);
+        });
+    }
+
+    private static boolean between(ConfigKeyspaceReader stored, EntryName name, DeliveryPlan plan, List<ConfigEntry> entries) {
+        long[] next = {plan.from()};
+        long[] left = {MAX_HISTORY_BYTES};
+        stored.versions(name, plan.from(), plan.to(), (number, row) -> {
+            if (number != next[0]) {
+                return false;
+            }
+            next[0]++;
+            ConfigEntry entry = EntryVersion.read(name, number, row).entry();
+            left[0] -= entry.getSizeBytes();
+            if (!entry.getGray()) {
+                entries.add(entry);
+            }
+            return left[0] > 0;
+        });
+        return next[0] > plan.to();
+    }
+
+    private static ReadOptions serializable(long revision) {
+        return ReadOptions.newBuilder()
+                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                .setAtLeastRevision(revision)
+                .build();
+    }
+}

@@ -1,0 +1,150 @@
+package dev.store.server.service.configuration.subscription;
+
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigReceipt;
+import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigView;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Indexes this member's subscribers by entry and group. The feed thread only queues changes; other threads deliver
+ * them.
+ */
+public final class Subscriptions implements ConfigView.Listener {
+    private final Map<EntryName, Set<ConfigSubscriberState>> byEntry = new ConcurrentHashMap<>();
+    /** Keyed by namespace and group, with an empty name. For a whole namespace, the group is empty too. */
+    private final Map<EntryName, Set<ConfigSubscriberState>> byGroup = new ConcurrentHashMap<>();
+
+    private final Set<ConfigSubscriberState> all = ConcurrentHashMap.newKeySet();
+    private final int maxSubscribers;
+
+    public Subscriptions() {
+        this(Limits.CONFIG_SUBSCRIPTIONS_PER_MEMBER);
+    }
+
+    Subscriptions(int maxSubscribers) {
+        this.maxSubscribers = maxSubscribers;
+    }
+
+    /** Adds a subscriber. Fails with {@code OVERLOADED} if there are too many. */
+    void add(ConfigSubscriberState subscriber) {
+        if (all.size() >= maxSubscribers) {
+            throw new StoreException(
+                    ErrorCode.OVERLOADED, "subscriptions: " + maxSubscribers + " (expected: fewer on this member)");
+        }
+        all.add(subscriber);
+        subscriber.entries().forEach(name -> join(byEntry, name, subscriber));
+        subscriber.groups().forEach(name -> join(byGroup, name, subscriber));
+    }
+
+    void remove(ConfigSubscriberState subscriber) {
+        all.remove(subscriber);
+        subscriber.entries().forEach(name -> leave(byEntry, name, subscriber));
+        subscriber.groups().forEach(name -> leave(byGroup, name, subscriber));
+    }
+
+    private static void join(Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
+        index.compute(name, (key, present) -> {
+            Set<ConfigSubscriberState> set = present == null ? ConcurrentHashMap.newKeySet() : present;
+            set.add(subscriber);
+            return set;
+        });
+    }
+
+    private static void leave(Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
+        index.computeIfPresent(name, (key, present) -> {
+            present.remove(subscriber);
+            return present.isEmpty() ? null : present;
+        });
+    }
+
+    @Override
+    public void changed(long revision, List<EntryState> states) {
+        if (all.isEmpty()) {
+            return;
+        }
+        if (states.size() == 1) {
+            // In the common case of one changed entry, all subscribers share the list.
+            subscribers(states.get(0).name()).forEach(subscriber -> subscriber.offer(revision, states));
+            return;
+        }
+        Map<ConfigSubscriberState, List<EntryState>> wanted = new HashMap<>();
+        for (EntryState state : states) {
+            subscribers(state.name()).forEach(subscriber -> wanted.computeIfAbsent(subscriber, key -> new ArrayList<>())
+                    .add(state));
+        }
+        wanted.forEach((subscriber, some) -> subscriber.offer(revision, some));
+    }
+
+    @Override
+    public void reloaded(long revision) {
+        all.forEach(ConfigSubscriberState::markLagged);
+    }
+
+    private Set<ConfigSubscriberState> subscribers(EntryName name) {
+        Set<ConfigSubscriberState> entry = byEntry.getOrDefault(name, Set.of());
+        Set<ConfigSubscriberState> group = byGroup.getOrDefault(name.wholeGroup(), Set.of());
+        Set<ConfigSubscriberState> namespace = byGroup.getOrDefault(new EntryName(name.namespace(), "", ""), Set.of());
+        if (group.isEmpty() && namespace.isEmpty()) {
+            return entry;
+        }
+        Set<ConfigSubscriberState> union = new HashSet<>(entry);
+        union.addAll(group);
+        union.addAll(namespace);
+        return union;
+    }
+
+    /** The rollout status of an entry for this member's subscribers. */
+    List<ConfigReceipt> rolloutStatus(EntryName name, @Nullable EntryState state, String member) {
+        List<ConfigReceipt> rolloutStatus = new ArrayList<>();
+        for (ConfigSubscriberState subscriber : subscribers(name)) {
+            if (!subscriber.instance().id().isEmpty()) {
+                EntryVersion target = state == null ? null : state.versionFor(subscriber.instance());
+                rolloutStatus.add(subscriber.rolloutStatus(name).toBuilder()
+                        .setMember(member)
+                        .setMeantVersion(target == null || target.deleted() ? 0 : target.number())
+                        .build());
+            }
+        }
+        return rolloutStatus;
+    }
+
+    /** Reports the number of subscribers, and how many of their entries were applied or failed. */
+    public void measure(MetricsCollector metrics) {
+        long running = 0;
+        long failed = 0;
+        for (ConfigSubscriberState subscriber : all) {
+            running += subscriber.countAcks(false);
+            failed += subscriber.countAcks(true);
+        }
+        String help = "Number of subscribed entries on this member, by the result that the subscriber last"
+                + " acknowledged.";
+        metrics.gauge(
+                        "store_config_subscribers",
+                        "Number of configuration subscribers connected to this member.",
+                        all.size())
+                .gauge("store_config_receipts", help, running, "result", "running")
+                .gauge("store_config_receipts", help, failed, "result", "failed");
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    /** Closes all streams when the node stops. */
+    public void stop() {
+        all.forEach(ConfigSubscriberState::stop);
+    }
+}
