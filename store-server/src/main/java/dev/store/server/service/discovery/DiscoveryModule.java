@@ -11,6 +11,16 @@ import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.service.discovery.check.ActiveChecks;
+import dev.store.server.service.discovery.check.AliasChecks;
+import dev.store.server.service.discovery.check.CheckProber;
+import dev.store.server.service.discovery.registry.Heartbeats;
+import dev.store.server.service.discovery.registry.InstanceReaper;
+import dev.store.server.service.discovery.registry.ServiceRegistry;
+import dev.store.server.service.discovery.request.ActiveCheckValidator;
+import dev.store.server.service.discovery.request.UpgradeValidator;
+import dev.store.server.service.discovery.view.ServiceView;
+import dev.store.server.service.discovery.view.SharedServices;
 import dev.store.server.settings.ChecksSettings;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -43,10 +53,10 @@ public final class DiscoveryModule implements ServerModule {
 
     @Override
     public void open(ServerContext core, Ports ports) {
-        Registry registry = new Registry(core.replica(), core.records(), view);
-        CheckRules checks = new CheckRules(core.settings().checks());
-        UpgradeRules upgrade =
-                new UpgradeRules(new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
+        ServiceRegistry registry = new ServiceRegistry(core.replica(), core.records(), view);
+        ActiveCheckValidator checks = new ActiveCheckValidator(core.settings().checks());
+        UpgradeValidator upgrade =
+                new UpgradeValidator(new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
         startJobs(core, registry);
         DiscoveryService service = new DiscoveryService(
                 registry,
@@ -64,28 +74,28 @@ public final class DiscoveryModule implements ServerModule {
                         core.quotas()));
     }
 
-    private void startJobs(ServerContext core, Registry registry) {
+    private void startJobs(ServerContext core, ServiceRegistry registry) {
         NodeThreads threads = core.threads();
-        Reaper reaper = new Reaper(core.replica(), registry, System::nanoTime);
+        InstanceReaper reaper = new InstanceReaper(core.replica(), registry, System::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
         core.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         ChecksSettings checks = core.settings().checks();
         if (checks.enabled()) {
-            Probes probes = new Probes(checks.allowed(), threads.eventLoops(), names);
+            CheckProber probes = new CheckProber(checks.allowed(), threads.eventLoops(), names);
             ActiveChecks active = new ActiveChecks(core.replica(), core.members(), registry, probes, threads.timer());
             threads.every(Duration.ofSeconds(1), "checks", active::run);
         }
     }
 
     @Override
-    public void measure(MetricsCollector figures) {
-        view.measure(figures);
+    public void measure(MetricsCollector metrics) {
+        view.measure(metrics);
     }
 
     @Override
     public void onLeaderLost(StoreException cause) {
-        watches.endAll(cause);
+        watches.closeAll(cause);
     }
 
     @Override

@@ -43,6 +43,14 @@ import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.HostAddress;
+import dev.store.server.service.discovery.registry.Heartbeats;
+import dev.store.server.service.discovery.registry.ServiceRegistry;
+import dev.store.server.service.discovery.request.CheckRequests;
+import dev.store.server.service.discovery.request.InstanceKey;
+import dev.store.server.service.discovery.request.InstanceRequests;
+import dev.store.server.service.discovery.view.InstanceSelection;
+import dev.store.server.service.discovery.view.LiveInstance;
+import dev.store.server.service.discovery.view.ServiceSnapshot;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +60,7 @@ import java.util.concurrent.CompletableFuture;
 /** The {@code store.v1.Discovery} service: validates requests, and serves registrations, heartbeats and queries. */
 final class DiscoveryService {
     /** The limit on heartbeat requests in flight per stream. Each request can name many instances. */
-    private static final int HEARTBEATS_AT_ONCE = 16;
+    private static final int MAX_HEARTBEATS_IN_FLIGHT = 16;
 
     private static final int REPLACES_MAX = 64;
 
@@ -66,18 +74,18 @@ final class DiscoveryService {
                     .distinct()
                     .toList());
 
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final Heartbeats heartbeats;
     private final ResponseHeaders headers;
     private final RegistrationRules rules;
-    private final Authorizer gate;
+    private final Authorizer authorizer;
 
-    DiscoveryService(Registry registry, Heartbeats heartbeats, ResponseHeaders headers, RegistrationRules rules, Authorizer gate) {
+    DiscoveryService(ServiceRegistry registry, Heartbeats heartbeats, ResponseHeaders headers, RegistrationRules rules, Authorizer authorizer) {
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
         this.rules = rules;
-        this.gate = gate;
+        this.authorizer = authorizer;
     }
 
     /** Binds the service. Some methods send responses that are already encoded. */
@@ -85,7 +93,7 @@ final class DiscoveryService {
         return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(
                         DiscoveryGrpc.getRegisterMethod(),
-                        MethodPermission.writes(DiscoveryService::demandRegistration),
+                        MethodPermission.writes(DiscoveryService::authorizeRegistration),
                         this::register)
                 .unary(
                         DiscoveryGrpc.getDeregisterMethod(),
@@ -100,7 +108,7 @@ final class DiscoveryService {
                                 request -> NameRange.of(request.getRef().getService())),
                         this::updateInstance)
                 .unary(DiscoveryGrpc.getHeartbeatMethod(), BEATS, this::beat)
-                .pipelined(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, HEARTBEATS_AT_ONCE, this::beat)
+                .pipelined(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, MAX_HEARTBEATS_IN_FLIGHT, this::beat)
                 .unary(
                         DiscoveryGrpc.getUpdateCheckMethod(),
                         MethodPermission.write(
@@ -114,7 +122,7 @@ final class DiscoveryService {
                 .unary(
                         DiscoveryGrpc.getForgetServiceMethod(),
                         MethodPermission.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
-                        this::forgetService)
+                        this::deleteService)
                 .unary(
                         DiscoveryGrpc.getListServicesMethod(),
                         MethodPermission.read(
@@ -137,17 +145,17 @@ final class DiscoveryService {
     }
 
     /** An alias check shows the health of another service, so it needs the permission to read that service. */
-    private static void demandRegistration(PermissionSet rights, Caller caller, RegisterRequest request) {
+    private static void authorizeRegistration(PermissionSet permissions, Caller caller, RegisterRequest request) {
         AccessKind kind = AccessKind.ACCESS_KIND_SERVICES;
-        rights.require(RequiredPermission.write(
+        permissions.require(RequiredPermission.write(
                 kind, caller.namespace(), NameRange.of(request.getInstance().getService())));
         for (InstanceRef replaced : request.getReplacesList()) {
-            rights.require(RequiredPermission.write(kind, caller.namespace(), NameRange.of(replaced.getService())));
+            permissions.require(RequiredPermission.write(kind, caller.namespace(), NameRange.of(replaced.getService())));
         }
         for (Check check : request.getInstance().getChecksList()) {
             if (check.hasAlias()) {
                 String service = check.getAlias().getService();
-                rights.require(
+                permissions.require(
                         RequiredPermission.read(kind, caller.namespace(), service.isEmpty() ? NameRange.ALL : NameRange.of(service)));
             }
         }
@@ -183,7 +191,7 @@ final class DiscoveryService {
         if (before == null || !before.instance().getAddress().equals(instance.getAddress())) {
             throw InstanceRequests.invalid(
                     "instance.address",
-                    InstanceRequests.shown(instance.getAddress()),
+                    InstanceRequests.quote(instance.getAddress()),
                     "a host name or an IP address, without a port, a link-local zone or leading zeros");
         }
     }
@@ -200,7 +208,7 @@ final class DiscoveryService {
         RequiredPermission toSee =
                 RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(instance.getService()));
         ReadFilter filter =
-                gate.filter(caller, DiscoveryGrpc.getRegisterMethod().getFullMethodName());
+                authorizer.filter(caller, DiscoveryGrpc.getRegisterMethod().getFullMethodName());
         return filter.allows(toSee) ? before.instance().getAddress() : "";
     }
 
@@ -222,20 +230,20 @@ final class DiscoveryService {
 
     private CompletableFuture<HeartbeatResponse> beat(Caller caller, HeartbeatRequest request) {
         InstanceRequests.between("refs", request.getRefsCount(), 1, Limits.HEARTBEAT_INSTANCES);
-        List<Heartbeats.Sign> signs = new ArrayList<>(request.getRefsCount());
+        List<Heartbeats.Beat> beats = new ArrayList<>(request.getRefsCount());
         for (int i = 0; i < request.getRefsCount(); i++) {
             InstanceKey key = InstanceRequests.ref("refs[" + i + "]", request.getRefs(i));
-            signs.add(new Heartbeats.Sign(key, request.getRefs(i).getRegistration()));
+            beats.add(new Heartbeats.Beat(key, request.getRefs(i).getRegistration()));
         }
-        return registry.records().fresh(FROM_MEMORY).thenCompose(revision -> heartbeats.beat(caller, signs));
+        return registry.records().fresh(FROM_MEMORY).thenCompose(revision -> heartbeats.beat(caller, beats));
     }
 
     private CompletableFuture<UpdateCheckResponse> updateCheck(Caller caller, UpdateCheckRequest request) {
         InstanceKey key = InstanceRequests.ref("ref", request.getRef());
         InstanceRequests.id("check", request.getCheck());
         InstanceRequests.between("status", request.getStatusValue(), 1, 3);
-        Registry.CheckResult result =
-                new Registry.CheckResult(request.getCheck(), request.getStatus(), request.getOutput(), true);
+        ServiceRegistry.CheckResult result =
+                new ServiceRegistry.CheckResult(request.getCheck(), request.getStatus(), request.getOutput(), true);
         return registry.report(caller, key, request.getRef().getRegistration(), result)
                 .thenCompose(this::reported);
     }
@@ -259,9 +267,9 @@ final class DiscoveryService {
                         .build());
     }
 
-    private CompletableFuture<ForgetServiceResponse> forgetService(Caller caller, ForgetServiceRequest request) {
+    private CompletableFuture<ForgetServiceResponse> deleteService(Caller caller, ForgetServiceRequest request) {
         InstanceRequests.name("service", request.getService());
-        return registry.forget(caller, request.getService()).thenApply(result -> ForgetServiceResponse.newBuilder()
+        return registry.deleteService(caller, request.getService()).thenApply(result -> ForgetServiceResponse.newBuilder()
                 .setHeader(headers.at(result.getRevision()))
                 .build());
     }
@@ -330,9 +338,9 @@ final class DiscoveryService {
         if (service == null) {
             return header;
         }
-        boolean plain = Selection.isPlain(request);
+        boolean plain = InstanceSelection.isUnfiltered(request);
         return header.concat(
-                plain ? service.plainAnswer() : Selection.of(service, request).encoded(service));
+                plain ? service.unfilteredResponse() : InstanceSelection.of(service, request).encoded(service));
     }
 
     private CompletableFuture<Long> fresh(ReadOptions read) {

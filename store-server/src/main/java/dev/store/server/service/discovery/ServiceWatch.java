@@ -7,6 +7,8 @@ import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.stream.ResponseStream;
 import dev.store.server.core.stream.SlowConsumerDetector;
+import dev.store.server.service.discovery.view.ServiceSnapshot;
+import dev.store.server.service.discovery.view.SnapshotChange;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -34,13 +36,13 @@ final class ServiceWatch extends ResponseStream<ByteString> {
      * @param namesOnly whether to send service summaries without instances
      * @param nodes whether a watch of all services includes the records of nodes
      */
-    record Wanted(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
-        Wanted(String namespace, @Nullable String service, boolean namesOnly) {
+    record WatchScope(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
+        WatchScope(String namespace, @Nullable String service, boolean namesOnly) {
             this(namespace, service, namesOnly, false);
         }
     }
 
-    private final Wanted wanted;
+    private final WatchScope wanted;
     private final ServiceWatches.Sources sources;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private volatile boolean allChanged = true;
@@ -60,7 +62,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
 
     ServiceWatch(
             ServerCallStreamObserver<ByteString> call,
-            Wanted wanted,
+            WatchScope wanted,
             ServiceWatches.Sources sources,
             Executor executor) {
         super(call, executor);
@@ -131,7 +133,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
             long reached = sources.reached().getAsLong();
             if (allChanged) {
                 allChanged = false;
-                noteAll();
+                markAllChanged();
             }
             String service = nextName();
             if (service != null) {
@@ -171,7 +173,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
                 .orElse(0);
     }
 
-    private void noteAll() {
+    private void markAllChanged() {
         String one = wanted.service();
         if (one != null) {
             changed.add(one);
@@ -202,7 +204,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
                                         .addServicesRemoved(name)
                                         .build()
                                         .toByteString())
-                                : SnapshotChange.forgotten(before, reached));
+                                : SnapshotChange.deleted(before, reached));
             }
             return;
         }

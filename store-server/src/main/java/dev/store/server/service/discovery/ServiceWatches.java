@@ -12,6 +12,8 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.service.discovery.request.InstanceRequests;
+import dev.store.server.service.discovery.view.ServiceView;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -24,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * finds the affected watches, and each watch writes in its own task, so a slow watcher delays no other.
  */
 final class ServiceWatches implements ServiceDirectory.ChangeListener {
-    private record Place(String namespace, @Nullable String service) {}
+    private record WatchKey(String namespace, @Nullable String service) {}
 
     private final Executor executor;
-    private final ChangeFanOut<Place, ServiceWatch> watches;
+    private final ChangeFanOut<WatchKey, ServiceWatch> watches;
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean stopped;
 
@@ -42,7 +44,7 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
     @Override
     public void changed(String namespace, Set<String> services) {
         if (count.get() > 0) {
-            services.forEach(service -> watches.changed(new Place(namespace, service)));
+            services.forEach(service -> watches.changed(new WatchKey(namespace, service)));
         }
     }
 
@@ -55,11 +57,11 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
         watches.forEach(ServiceWatch::allChanged);
     }
 
-    private void dispatch(Place place) {
+    private void dispatch(WatchKey place) {
         String service = place.service;
         if (service != null) {
             watches.subscribers(place).forEach(watch -> watch.changed(service));
-            watches.subscribers(new Place(place.namespace, null)).forEach(watch -> watch.changed(service));
+            watches.subscribers(new WatchKey(place.namespace, null)).forEach(watch -> watch.changed(service));
         }
     }
 
@@ -78,10 +80,10 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
             count.decrementAndGet();
             throw DiscoveryService.tooManyWatches();
         }
-        Place place = new Place(namespace, service);
+        WatchKey place = new WatchKey(namespace, service);
         ServiceWatch watch = new ServiceWatch(
                 call,
-                new ServiceWatch.Wanted(namespace, service, request.hasNames(), request.getNodes()),
+                new ServiceWatch.WatchScope(namespace, service, request.hasNames(), request.getNodes()),
                 sources,
                 executor);
         watch.listen();
@@ -112,7 +114,7 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
     }
 
     /** Closes all current watches. */
-    void endAll(StoreException cause) {
+    void closeAll(StoreException cause) {
         watches.forEach(watch -> watch.fail(cause));
     }
 

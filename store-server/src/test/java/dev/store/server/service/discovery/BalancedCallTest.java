@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class BalancedCallTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void instanceWhoseCallsThrowIsLeftOut() throws Exception {
-        try (TestCluster cluster = TestCluster.start(folder, 1, Map.of());
+    void instanceWhoseCallsThrowIsEjected() throws Exception {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of());
                 StoreClient store = StoreClient.connect(cluster.node(0).clientEndpoint())) {
             register(cluster.node(0), persistent("s", "h", "1"));
             register(cluster.node(0), persistent("s", "h", "2"));
@@ -36,23 +36,23 @@ class BalancedCallTest {
                                 && balancer.state().instances().size() == 2);
                 for (int failures = 0; failures < 5; ) {
                     try {
-                        balancer.call(BalancedCallTest::answer);
+                        balancer.call(BalancedCallTest::response);
                     } catch (IOException e) {
                         failures++;
                     }
                 }
 
                 for (int i = 0; i < 20; i++) {
-                    assertThat(balancer.call(BalancedCallTest::answer)).isEqualTo("2");
+                    assertThat(balancer.call(BalancedCallTest::response)).isEqualTo("2");
                 }
             }
             try (ServiceBalancer nobody = store.services().balancer("none", BalancerOptions.DEFAULT)) {
-                assertThatThrownBy(() -> nobody.call(BalancedCallTest::answer)).hasMessageContaining("none");
+                assertThatThrownBy(() -> nobody.call(BalancedCallTest::response)).hasMessageContaining("none");
             }
         }
     }
 
-    private static String answer(ServiceInstance instance) throws IOException {
+    private static String response(ServiceInstance instance) throws IOException {
         if (instance.id().equals("1")) {
             throw new IOException("refused");
         }

@@ -23,10 +23,10 @@ import java.util.List;
 import org.assertj.core.api.Assertions;
 
 /** Shortcuts for the gRPC calls of the discovery service. */
-final class DiscoveryCalls {
+public final class DiscoveryCalls {
     private DiscoveryCalls() {}
 
-    static Instance.Builder persistent(String service, String node, String id) {
+    public static Instance.Builder persistent(String service, String node, String id) {
         return Instance.newBuilder()
                 .setService(service)
                 .setNode(node)
@@ -35,11 +35,11 @@ final class DiscoveryCalls {
                 .addPorts(Port.newBuilder().setName("http").setNumber(8080).setProtocol("http"));
     }
 
-    static Instance.Builder ephemeral(String service, String node, String id, long ttlMs) {
+    public static Instance.Builder ephemeral(String service, String node, String id, long ttlMs) {
         return persistent(service, node, id).setTtlMs(ttlMs);
     }
 
-    static Check reported(String name) {
+    public static Check reported(String name) {
         return Check.newBuilder()
                 .setName(name)
                 .setReported(ReportedCheck.getDefaultInstance())
@@ -47,14 +47,14 @@ final class DiscoveryCalls {
     }
 
     /** Registers, and returns the revision. */
-    static long register(Node member, Instance.Builder instance) {
+    public static long register(Node member, Instance.Builder instance) {
         return member.discovery()
                 .register(RegisterRequest.newBuilder().setInstance(instance).build())
                 .getHeader()
                 .getRevision();
     }
 
-    static boolean deregister(Node member, String service, String node, String id) {
+    public static boolean deregister(Node member, String service, String node, String id) {
         return member.discovery()
                 .deregister(DeregisterRequest.newBuilder()
                         .setRef(ref(service, node, id))
@@ -62,7 +62,7 @@ final class DiscoveryCalls {
                 .getFound();
     }
 
-    static InstanceRef ref(String service, String node, String id) {
+    public static InstanceRef ref(String service, String node, String id) {
         return InstanceRef.newBuilder()
                 .setService(service)
                 .setNode(node)
@@ -71,7 +71,7 @@ final class DiscoveryCalls {
     }
 
     /** All instances of a service, by a linearizable read. */
-    static ResolveResponse every(Node member, String service) {
+    public static ResolveResponse every(Node member, String service) {
         return member.discovery()
                 .resolve(ResolveRequest.newBuilder()
                         .setService(service)
@@ -81,7 +81,7 @@ final class DiscoveryCalls {
     }
 
     /** The result of a query without filters, by a linearizable read. */
-    static ResolveResponse resolve(Node member, String service) {
+    public static ResolveResponse resolve(Node member, String service) {
         return resolve(member, ResolveRequest.newBuilder().setService(service));
     }
 
@@ -90,26 +90,26 @@ final class DiscoveryCalls {
                 .resolve(request.setRead(ReadOptions.getDefaultInstance()).build());
     }
 
-    static List<String> ids(ResolveResponse response) {
+    public static List<String> ids(ResolveResponse response) {
         return response.getInstancesList().stream()
                 .map(state -> state.getInstance().getNode() + "/"
                         + state.getInstance().getId())
                 .toList();
     }
 
-    static InstanceState only(ResolveResponse response) {
+    public static InstanceState only(ResolveResponse response) {
         Assertions.assertThat(response.getInstancesList()).hasSize(1);
         return response.getInstances(0);
     }
 
-    static List<HeartbeatOutcome> beat(Node member, InstanceRef... refs) {
+    public static List<HeartbeatOutcome> beat(Node member, InstanceRef... refs) {
         return member.discovery()
                 .heartbeat(
                         HeartbeatRequest.newBuilder().addAllRefs(List.of(refs)).build())
                 .getOutcomesList();
     }
 
-    static boolean report(Node member, InstanceRef ref, String check, HealthStatus status, String output) {
+    public static boolean report(Node member, InstanceRef ref, String check, HealthStatus status, String output) {
         return member.discovery()
                 .updateCheck(UpdateCheckRequest.newBuilder()
                         .setRef(ref)
@@ -121,7 +121,7 @@ final class DiscoveryCalls {
     }
 
     /** The error that a call fails with. */
-    static StoreException failure(Runnable call) {
+    public static StoreException failure(Runnable call) {
         try {
             call.run();
         } catch (StatusRuntimeException e) {

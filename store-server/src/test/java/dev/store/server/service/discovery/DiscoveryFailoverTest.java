@@ -121,7 +121,7 @@ class DiscoveryFailoverTest {
     }
 
     @Test
-    void massFailureRemovesNobodyWhileTheServiceIsProtected() {
+    void massFailureRemovesNoInstanceWhileTheServiceIsProtected() {
         // Long enough to register the last instance before the first one expires.
         long timeToLiveMs = 3_000;
         for (int i = 0; i < 4; i++) {

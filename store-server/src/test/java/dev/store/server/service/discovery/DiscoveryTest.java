@@ -56,8 +56,8 @@ class DiscoveryTest {
     private static TestCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+    static void start(@TempDir Path directory) throws IOException {
+        cluster = TestCluster.start(directory, 3, Map.of());
     }
 
     @AfterAll
@@ -153,7 +153,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void lapsedInstanceLivesAgainWithItsNextHeartbeat(TestInfo test) {
+    void expiredInstanceIsRevivedByItsNextHeartbeat(TestInfo test) {
         String service = service(test);
         register(cluster.node(0), ephemeral(service, "h", "1", 1_000).setDeregisterAfterMs(0));
         TestCluster.await(
@@ -187,7 +187,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void worstCheckDecidesAndTellsSinceWhen(TestInfo test) {
+    void worstCheckDecidesStatusAndItsTime(TestInfo test) {
         String service = service(test);
         Node member = cluster.node(0);
         register(
@@ -215,7 +215,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void massFailureIsAnsweredWithAllInstancesAndTheirTrueStatus(TestInfo test) {
+    void massFailureReturnsAllInstancesWithTheirTrueStatus(TestInfo test) {
         String service = service(test);
         Node member = cluster.node(0);
         for (int i = 0; i < 4; i++) {
@@ -241,7 +241,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void filtersAndTheCallersZoneNarrowTheAnswer(TestInfo test) {
+    void filtersAndTheCallersZoneNarrowTheResult(TestInfo test) {
         String service = service(test);
         Node member = cluster.node(0);
         register(
@@ -306,7 +306,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void policiesAreKeptCentrallyAndServicesForgottenOnlyWhenEmpty(TestInfo test) {
+    void policiesAreStoredAndOnlyEmptyServicesCanBeDeleted(TestInfo test) {
         String service = service(test);
         register(cluster.node(0), persistent(service, "h", "1").setVersion("1"));
         register(cluster.node(0), persistent(service, "h", "2").setVersion("2"));

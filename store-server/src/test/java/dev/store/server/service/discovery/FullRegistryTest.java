@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class FullRegistryTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aMemberRefusesInstancesThatItHasNoMemoryForAndStartsAgain() throws IOException, InterruptedException {
@@ -29,7 +29,7 @@ class FullRegistryTest {
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         FullRegistry.class.getName(),
-                        folder.toString())
+                        directory.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -24,7 +24,7 @@ class LargeServiceTest extends OneNode {
     private static final int INSTANCES = 1_200;
 
     @Test
-    void aServiceThatDoesNotFitOneAnswerComesInPages() {
+    void aServiceThatExceedsOneResponseIsPaged() {
         try (StoreClient client = StoreClient.builder()
                 .endpoints(List.of(node().clientEndpoint()))
                 .timeout(Duration.ofSeconds(30))

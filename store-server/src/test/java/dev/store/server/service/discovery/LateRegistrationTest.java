@@ -37,7 +37,7 @@ class LateRegistrationTest extends OneNode {
     private record Held<Q, A>(Q request, StreamObserver<A> out) {}
 
     /** A proxy in front of the node that holds calls until the test forwards them. */
-    private static final class Way extends DiscoveryGrpc.DiscoveryImplBase {
+    private static final class HoldingProxy extends DiscoveryGrpc.DiscoveryImplBase {
         private final BlockingQueue<Held<RegisterRequest, RegisterResponse>> registrations =
                 new LinkedBlockingQueue<>();
         private final BlockingQueue<Held<DeregisterRequest, DeregisterResponse>> removals = new LinkedBlockingQueue<>();
@@ -53,7 +53,7 @@ class LateRegistrationTest extends OneNode {
         }
     }
 
-    private final Way way = new Way();
+    private final HoldingProxy way = new HoldingProxy();
     private Server door;
     private StoreClient client;
 

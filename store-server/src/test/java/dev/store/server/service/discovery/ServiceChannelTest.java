@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ServiceChannelTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Map<String, Integer> calls = new ConcurrentHashMap<>();
     private final List<Server> servers = new ArrayList<>();
@@ -48,7 +48,7 @@ class ServiceChannelTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         store = StoreClient.connect(cluster.node(0).clientEndpoint());
         provider = new StoreNameResolverProvider(store);
         NameResolverRegistry.getDefaultRegistry().register(provider);
@@ -111,7 +111,7 @@ class ServiceChannelTest {
     }
 
     @Test
-    void callsGoToThePolicysVersionInProportionToWeightAndToNobodyThatDrains() throws IOException {
+    void callsFollowVersionAndWeightAndSkipDrainingInstances() throws IOException {
         serve("light", "1", 100);
         serve("heavy", "1", 300);
         serve("next", "2", 100);
@@ -135,7 +135,7 @@ class ServiceChannelTest {
     }
 
     @Test
-    void instanceThatHangsIsLeftOutForAWhile() throws IOException {
+    void hungInstanceIsEjectedTemporarily() throws IOException {
         serve("a", "", 100);
         serve("b", "", 100);
         serve("hung", "", 100);

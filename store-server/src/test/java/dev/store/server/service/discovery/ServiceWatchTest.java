@@ -16,6 +16,7 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.WatchServicesRequest;
+import dev.store.server.service.discovery.request.ServiceWatcher;
 import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
@@ -44,7 +45,7 @@ class ServiceWatchTest {
     }
 
     @Test
-    void showsWhatThereIsThenAMarkThenChangesInTheOrderOfTheirRevisions() {
+    void sendsSnapshotThenMarkerThenChangesInRevisionOrder() {
         register(cluster.node(0), persistent("s", "h", "1"));
         long second = register(cluster.node(0), persistent("s", "h", "2"));
         try (ServiceWatcher watcher = new ServiceWatcher(cluster.node(1), of("s").setAtLeastRevision(second))) {
@@ -120,7 +121,7 @@ class ServiceWatchTest {
     }
 
     @Test
-    void watchEndsWithItsNodeAndGoesOnElsewhereWithoutGoingBackInTime() throws IOException {
+    void watchClosesWithItsNodeAndResumesWithoutOlderState() throws IOException {
         Node first = cluster.follower();
         Node other = cluster.leader();
         register(other, persistent("s", "h", "1"));
@@ -180,7 +181,7 @@ class ServiceWatchTest {
     }
 
     @Test
-    void watchOfNothingIsRefused() {
+    void watchWithoutAScopeIsRejected() {
         try (ServiceWatcher watcher = new ServiceWatcher(cluster.node(0), WatchServicesRequest.newBuilder())) {
             watcher.await("the error", seen -> seen.failure() != null);
             assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(watcher.failure()))

@@ -63,7 +63,7 @@ class ServicesClientTest {
     private StoreClient store;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void start() {
@@ -90,7 +90,7 @@ class ServicesClientTest {
     }
 
     @Test
-    void registeredInstancesAreKeptAliveWhileNodesStopAndRegisteredAgainWhenForgotten() throws IOException {
+    void instancesSurviveNodeStopsAndAreRegisteredAgainAfterRemoval() throws IOException {
         RegisteredInstance kept = store.services()
                 .register(Registration.of("s", "h", "1")
                         .address("127.0.0.1")
@@ -123,7 +123,7 @@ class ServicesClientTest {
     }
 
     @Test
-    void policyIsPushedToBalancersAndForgottenWithItsService() {
+    void policyIsPushedToBalancersAndDeletedWithItsService() {
         register(cluster.node(0), persistent("s", "h", "1"));
         register(cluster.node(0), persistent("s", "h", "2"));
         try (ServiceBalancer balancer = store.services().balancer("s", BalancerOptions.DEFAULT)) {
@@ -160,7 +160,7 @@ class ServicesClientTest {
     }
 
     @Test
-    void watchGoesOnOnAnotherMemberAndTellsOnlyWhatChanged() throws IOException {
+    void watchResumesAtAnotherMemberAndReportsOnlyChanges() throws IOException {
         register(cluster.node(0), persistent("s", "h", "1"));
         List<String> changed = new CopyOnWriteArrayList<>();
         List<String> removed = new CopyOnWriteArrayList<>();
@@ -183,7 +183,7 @@ class ServicesClientTest {
 
     @Test
     void lastKnownStateServesAStartWithoutACluster() {
-        Path known = folder.resolve("known");
+        Path known = directory.resolve("known");
         store.services()
                 .register(Registration.of("s", "h", "1")
                         .address("10.1.1.1")

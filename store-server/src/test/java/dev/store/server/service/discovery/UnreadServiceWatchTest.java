@@ -10,6 +10,8 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.service.discovery.request.InstanceKey;
+import dev.store.server.service.discovery.view.ServiceView;
 import dev.store.server.testing.AnswersTaken;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +38,7 @@ class UnreadServiceWatchTest {
     private ServiceWatch watch() {
         return new ServiceWatch(
                 call,
-                new ServiceWatch.Wanted("default", "web", false),
+                new ServiceWatch.WatchScope("default", "web", false),
                 new ServiceWatches.Sources(view, null, () -> revision, () -> nanos),
                 Runnable::run);
     }
@@ -60,7 +62,7 @@ class UnreadServiceWatchTest {
     }
 
     @Test
-    void whoReadsNothingForAMinuteWhileServicesChangeLosesTheWatch() {
+    void aWatchThatIsNotReadForAMinuteIsClosed() {
         watch.start();
         change();
         assertThat(call.answers).isNotEmpty();
@@ -80,7 +82,7 @@ class UnreadServiceWatchTest {
     }
 
     @Test
-    void whoReadsAgainInTimeKeepsIt() {
+    void aWatchThatIsReadAgainInTimeStaysOpen() {
         watch.start();
         call.room = 0;
         change();

@@ -1,0 +1,71 @@
+package dev.store.server.service.discovery.view;
+
+import dev.store.server.core.records.Instances;
+import dev.store.server.core.records.ResolvedInstance;
+import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.service.discovery.request.InstanceKey;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Exposes the service view to other modules. */
+public record SharedServices(ServiceView view) implements ServiceDirectory {
+    @Override
+    public @Nullable ResolvedService service(String namespace, String name) {
+        ServiceSnapshot service = name.equals(Instances.NODES) ? null : view.service(namespace, name);
+        return service == null ? null : service.known();
+    }
+
+    @Override
+    public @Nullable ResolvedService nodes(String namespace) {
+        ServiceSnapshot nodes = view.service(namespace, Instances.NODES);
+        return nodes == null ? null : nodes.known();
+    }
+
+    @Override
+    public @Nullable ResolvedInstance node(String namespace, String name) {
+        LiveInstance node = view.find(namespace, InstanceKey.of(Instances.nodeRef(name)));
+        return node == null ? null : node.known();
+    }
+
+    @Override
+    public List<ResolvedInstance> onHost(String namespace, String host) {
+        return find(namespace, InstanceIndex.By.HOST, host);
+    }
+
+    @Override
+    public List<ResolvedInstance> withId(String namespace, String id) {
+        return find(namespace, InstanceIndex.By.ID, id);
+    }
+
+    @Override
+    public List<ResolvedInstance> withCheck(String namespace, String check) {
+        return find(namespace, InstanceIndex.By.CHECK, check);
+    }
+
+    private List<ResolvedInstance> find(String namespace, InstanceIndex.By by, String name) {
+        return view.find(namespace, by, name).stream().map(LiveInstance::known).toList();
+    }
+
+    @Override
+    public List<String> spellings(String namespace, String service) {
+        return view.spellings(namespace, service);
+    }
+
+    @Override
+    public NavigableSet<String> names(String namespace) {
+        return view.services(namespace).navigableKeySet();
+    }
+
+    @Override
+    public Set<String> namespaces() {
+        return view.namespaces();
+    }
+
+    @Override
+    public void addListener(ChangeListener changes) {
+        view.follow(changes);
+    }
+}
