@@ -48,10 +48,10 @@ public final class KvService implements BindableService {
             request -> NameRange.of(request.getRange().getKeys()));
 
     private static final MethodPermission<TxnRequest> TXN = new MethodPermission<>(
-            (rights, caller, request) -> {
-                RequestAuthorizer.require(rights, caller.namespace(), request.getTxn());
+            (permissions, caller, request) -> {
+                RequestAuthorizer.require(permissions, caller.namespace(), request.getTxn());
                 // An empty transaction names no key, but returns the revision.
-                rights.requireAny();
+                permissions.requireAny();
             },
             request -> !TxnRequests.writes(request.getTxn()),
             false);
@@ -79,13 +79,13 @@ public final class KvService implements BindableService {
                 .serve(KVGrpc.getStreamRangeMethod(), RANGE, streams::start)
                 .unary(
                         KVGrpc.getPutMethod(),
-                        MethodPermission.writes((rights, caller, request) ->
-                                RequestAuthorizer.require(rights, caller.namespace(), request.getPut())),
+                        MethodPermission.writes((permissions, caller, request) ->
+                                RequestAuthorizer.require(permissions, caller.namespace(), request.getPut())),
                         this::put)
                 .unary(
                         KVGrpc.getDeleteMethod(),
-                        MethodPermission.writes((rights, caller, request) ->
-                                RequestAuthorizer.require(rights, caller.namespace(), request.getDelete())),
+                        MethodPermission.writes((permissions, caller, request) ->
+                                RequestAuthorizer.require(permissions, caller.namespace(), request.getDelete())),
                         this::delete)
                 .unary(KVGrpc.getTxnMethod(), TXN, this::txn)
                 .unary(
@@ -100,10 +100,10 @@ public final class KvService implements BindableService {
         Requests.revision("revision", request.getRevision());
         return request.getRevision() == 0
                 ? reads.newest(key, request.getRead())
-                        .thenApply(found -> got(found.revision(), found.keyRecord(), request))
+                        .thenApply(found -> getResponse(found.revision(), found.keyRecord(), request))
                 : reads.brief(
                         request.getRead(),
-                        view -> got(
+                        view -> getResponse(
                                 view.revision(),
                                 view.get(key, request.getRevision()).orElse(null),
                                 request));
@@ -168,7 +168,7 @@ public final class KvService implements BindableService {
         return replica.propose(command.build(), CallDeadline.remaining()).thenApply(UnaryResponses::successful);
     }
 
-    private GetResponse got(long revision, @Nullable KeyRecord found, GetRequest request) {
+    private GetResponse getResponse(long revision, @Nullable KeyRecord found, GetRequest request) {
         GetResponse.Builder response = GetResponse.newBuilder().setHeader(headers.at(revision));
         if (found != null) {
             response.setEntry(found.toKeyValue(request.getKey(), true));

@@ -46,7 +46,7 @@ import java.util.concurrent.CompletableFuture;
 /** The {@code store.v1.Lease} service: grants, renews, revokes and lists leases. */
 public final class LeaseService implements BindableService {
     /** The limit on keepalive requests in flight per stream. Each request can name thousands of leases. */
-    private static final int KEEP_ALIVES_AT_ONCE = 16;
+    private static final int MAX_KEEP_ALIVES_IN_FLIGHT = 16;
 
     private static final SecureRandom IDS = new SecureRandom();
 
@@ -67,7 +67,7 @@ public final class LeaseService implements BindableService {
         return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(LeaseGrpc.getGrantMethod(), MethodPermission.writeLeases(), this::grant)
                 .unary(LeaseGrpc.getRevokeMethod(), MethodPermission.writeLeases(), this::revoke)
-                .pipelined(LeaseGrpc.getKeepAliveMethod(), MethodPermission.writeLeases(), KEEP_ALIVES_AT_ONCE, this::keepAlive)
+                .pipelined(LeaseGrpc.getKeepAliveMethod(), MethodPermission.writeLeases(), MAX_KEEP_ALIVES_IN_FLIGHT, this::keepAlive)
                 .unary(LeaseGrpc.getTimeToLiveMethod(), MethodPermission.readLeases(), this::timeToLive)
                 .unary(LeaseGrpc.getListMethod(), MethodPermission.readLeases(), this::list)
                 .bound();

@@ -27,20 +27,20 @@ public final class RangeStreams {
     private final Reads reads;
     private final ResponseHeaders headers;
     private final ScheduledExecutorService timer;
-    private final Duration life;
+    private final Duration maxLifetime;
     private final Semaphore permits = new Semaphore(MAX_STREAMS);
 
     /**
      * Creates the stream factory.
      *
      * @param timer closes streams that exceed their lifetime
-     * @param life the maximum lifetime of a stream
+     * @param maxLifetime the maximum lifetime of a stream
      */
-    public RangeStreams(Reads reads, ResponseHeaders headers, ScheduledExecutorService timer, Duration life) {
+    public RangeStreams(Reads reads, ResponseHeaders headers, ScheduledExecutorService timer, Duration maxLifetime) {
         this.reads = reads;
         this.headers = headers;
         this.timer = timer;
-        this.life = life;
+        this.maxLifetime = maxLifetime;
     }
 
     void start(Caller caller, RangeRequest request, ServerCallStreamObserver<RangeChunk> call) {
@@ -58,7 +58,7 @@ public final class RangeStreams {
         var unused = stream.whenClosed().whenComplete((done, failure) -> permits.release());
         var unusedToo = opened(request).whenComplete((view, failure) -> {
             if (failure == null) {
-                stream.begin(view, timer, life);
+                stream.begin(view, timer, maxLifetime);
             } else {
                 stream.fail(failure);
             }

@@ -18,15 +18,15 @@ import java.util.concurrent.Executor;
 /** The {@code store.v1.Watch} service: streams of changes to keys. */
 public final class WatchService implements BindableService {
     /** Checked for each request. A denial cancels only that watch, because other watches share the stream. */
-    private static final MethodPermission<WatchRequest> SEEN = MethodPermission.<WatchRequest>reads((rights, caller, request) -> {
+    private static final MethodPermission<WatchRequest> PERMISSION = MethodPermission.<WatchRequest>reads((permissions, caller, request) -> {
                 if (request.hasCreate()) {
                     WatchCreate create = request.getCreate();
-                    rights.require(RequiredPermission.read(
+                    permissions.require(RequiredPermission.read(
                             AccessKind.ACCESS_KIND_KEYS,
                             caller.in(create.getNamespace()).namespace(),
                             NameRange.of(create.getKeys())));
                 } else {
-                    rights.requireAny();
+                    permissions.requireAny();
                 }
             })
             .perRequest();
@@ -44,7 +44,7 @@ public final class WatchService implements BindableService {
                 WatchGrpc.getServiceDescriptor(),
                 WatchGrpc.getWatchMethod(),
                 Caller.STORE,
-                SEEN,
+                PERMISSION,
                 (caller, call, whenEnded) -> new WatchStream(caller, call, hub, limits, executor, whenEnded));
     }
 

@@ -94,12 +94,12 @@ final class WatchStream extends WatchPump<WatchRequest> {
                         "watch_id: " + id + " (expected: an id that is not in use on this stream)");
             }
             limits.check(watches.size(), hub.size());
-            Caller asking = caller.in(create.getNamespace());
-            WatchSpec spec = WatchRequests.parse(asking.namespace(), create);
-            limits.requireReadable(asking, create.getKeys());
-            return new Admitted(asking.namespace(), spec, limits.perNamespace().apply(asking.namespace()));
+            Caller watchCaller = caller.in(create.getNamespace());
+            WatchSpec spec = WatchRequests.parse(watchCaller.namespace(), create);
+            limits.requireReadable(watchCaller, create.getKeys());
+            return new Admitted(watchCaller.namespace(), spec, limits.perNamespace().apply(watchCaller.namespace()));
         } catch (StoreException e) {
-            endedWatch(id, e.code(), String.valueOf(e.getMessage()));
+            sendCanceled(id, e.code(), String.valueOf(e.getMessage()));
             return null;
         }
     }
@@ -107,11 +107,11 @@ final class WatchStream extends WatchPump<WatchRequest> {
     private void cancelWatch(long id) {
         OpenWatch watch = watches.remove(id);
         if (watch == null) {
-            endedWatch(id, ErrorCode.WATCH_NOT_FOUND, "watch_id: " + id + " (expected: a watch of this stream)");
+            sendCanceled(id, ErrorCode.WATCH_NOT_FOUND, "watch_id: " + id + " (expected: a watch of this stream)");
             return;
         }
         watch.close();
-        endedWatch(id, ErrorCode.CANCELED, "canceled by the client");
+        sendCanceled(id, ErrorCode.CANCELED, "canceled by the client");
     }
 
     private void progress(long id) {
@@ -121,13 +121,13 @@ final class WatchStream extends WatchPump<WatchRequest> {
         }
         OpenWatch watch = watches.get(id);
         if (watch == null) {
-            endedWatch(id, ErrorCode.WATCH_NOT_FOUND, "watch_id: " + id + " (expected: a watch of this stream)");
+            sendCanceled(id, ErrorCode.WATCH_NOT_FOUND, "watch_id: " + id + " (expected: a watch of this stream)");
         } else {
             watch.requestProgress();
         }
     }
 
-    private void endedWatch(long id, ErrorCode code, String message) {
+    private void sendCanceled(long id, ErrorCode code, String message) {
         respond(WatchFrame.of(WatchResponse.newBuilder()
                 .setWatchId(id)
                 .setCanceled(WatchCanceled.newBuilder().setReason(code.name()).setMessage(message))

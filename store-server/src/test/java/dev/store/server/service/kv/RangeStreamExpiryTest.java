@@ -50,11 +50,11 @@ class RangeStreamExpiryTest {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[900 << 10]);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void aStreamThatIsNotTakenInTimeEndsAndLetsGoOfItsView() throws Exception {
-        try (TestCluster cluster = TestCluster.start(folder, 1, Map.of());
+    void aStreamThatIsNotReadInTimeExpiresAndReleasesItsView() throws Exception {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of());
                 ReadPool pool = new ReadPool(1, 10)) {
             Node node = cluster.node(0);
             for (int i = 0; i < ENTRIES; i++) {

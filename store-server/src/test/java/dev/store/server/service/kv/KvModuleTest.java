@@ -7,7 +7,7 @@ import dev.store.api.error.StoreException;
 import org.junit.jupiter.api.Test;
 
 /** Tests the memory accounting of leases. */
-class KeysModuleTest {
+class KvModuleTest {
     @Test
     void aMemberWithoutAStateHoldsNoLeases() {
         assertThat(KvModule.leases(() -> 3).heldBytes()).isPositive();
