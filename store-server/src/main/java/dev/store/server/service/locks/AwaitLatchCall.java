@@ -14,10 +14,10 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
     private static final int GONE = -1;
 
     private final LockId latch;
-    private final LockParts parts;
+    private final LockContext parts;
     private final long waitMs;
 
-    AwaitLatchCall(LockId latch, long waitMs, LockParts parts, StreamObserver<AwaitLatchResponse> observer) {
+    AwaitLatchCall(LockId latch, long waitMs, LockContext parts, StreamObserver<AwaitLatchResponse> observer) {
         super(observer, parts.waits(), waitMs);
         this.latch = latch;
         this.parts = parts;
@@ -30,20 +30,20 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
     }
 
     private void await(long revision) {
-        CompletableFuture<Integer> open = parts.gatherings().await(latch, 0, state -> {
+        CompletableFuture<Integer> open = parts.barriers().await(latch, 0, state -> {
             int remaining = state.latch == null ? GONE : state.latch.getRemaining();
             return remaining > 0 ? null : remaining;
         });
-        onEnd(() -> open.cancel(false));
+        onCompletion(() -> open.cancel(false));
         if (!open.isDone()) {
-            limitTime();
+            startTimeout();
         }
         then(open, outcome -> {
             if (outcome == GONE) {
                 fail(LatchCalls.notFound(latch));
             } else {
-                long shown = parts.gatherings().read(latch, state -> state.revision);
-                answer(AwaitLatchResponse.newBuilder()
+                long shown = parts.barriers().read(latch, state -> state.revision);
+                respond(AwaitLatchResponse.newBuilder()
                         .setHeader(parts.headers().at(Math.max(revision, shown)))
                         .build());
             }
@@ -56,8 +56,8 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
     }
 
     @Override
-    StoreException tooLate() {
-        int remaining = parts.gatherings().read(latch, state -> state.latch == null ? 0 : state.latch.getRemaining());
+    StoreException timeoutError() {
+        int remaining = parts.barriers().read(latch, state -> state.latch == null ? 0 : state.latch.getRemaining());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "latch \"" + latch.name() + "\": " + remaining + " countdowns remain after " + waitMs

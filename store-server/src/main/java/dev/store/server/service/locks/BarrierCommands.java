@@ -49,7 +49,7 @@ final class BarrierCommands {
     }
 
     /** The key prefix of all parties of a barrier, whatever number of parties they wait for. */
-    static ByteString everyone(String name) {
+    static ByteString partiesPrefix(String name) {
         return RecordKey.of(RecordKind.BARRIER_PARTY, name);
     }
 
@@ -66,7 +66,7 @@ final class BarrierCommands {
      */
     static Command enter(Party party) {
         String name = party.barrier.name();
-        ByteString all = everyone(name);
+        ByteString all = partiesPrefix(name);
         ByteString same = RecordKey.of(RecordKind.BARRIER_PARTY, name, number(party.parties));
         RecordCommand txn = RecordCommand.by(party.caller)
                 .whenMissing(LockOps.key(openKey(name)))
@@ -93,7 +93,7 @@ final class BarrierCommands {
     private static Txn.Builder closeIfEmpty(String name) {
         return Txn.newBuilder()
                 .addCompares(Compare.newBuilder()
-                        .setKeys(LockOps.prefix(everyone(name)))
+                        .setKeys(LockOps.prefix(partiesPrefix(name)))
                         .setExists(false))
                 .addThen(LockOps.delete(openKey(name)));
     }

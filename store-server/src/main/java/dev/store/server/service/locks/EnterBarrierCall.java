@@ -27,13 +27,13 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     private static final long HELP_NANOS = 1_000_000_000L;
 
     private final BarrierCommands.Party party;
-    private final LockParts parts;
+    private final LockContext parts;
     private final long waitMs;
     private volatile long partyRevision;
     private volatile boolean helps;
 
     EnterBarrierCall(
-            BarrierCommands.Party party, long waitMs, LockParts parts, StreamObserver<EnterBarrierResponse> observer) {
+            BarrierCommands.Party party, long waitMs, LockContext parts, StreamObserver<EnterBarrierResponse> observer) {
         super(observer, parts.waits(), waitMs);
         this.party = party;
         this.parts = parts;
@@ -52,14 +52,14 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
             return;
         }
         partyRevision = result.getRevision();
-        if (hasEnded()) {
+        if (isCompleted()) {
             var unused = withdraw();
             return;
         }
         if (txn.getResults(1).getRange().getCount() >= party.parties()) {
             CompletableFuture<Map<ByteString, Long>> counted =
-                    parts.gatherings().await(party.barrier(), partyRevision, this::counted);
-            onEnd(() -> counted.cancel(false));
+                    parts.barriers().await(party.barrier(), partyRevision, this::counted);
+            onCompletion(() -> counted.cancel(false));
             then(counted, all -> then(open(all), opened -> check()));
         } else {
             awaitOpen();
@@ -88,49 +88,49 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
 
     /** Waits until the parties of the previous round have left. */
     private void awaitClosed(long revision) {
-        limitTime();
-        CompletableFuture<Boolean> closed = parts.gatherings()
+        startTimeout();
+        CompletableFuture<Boolean> closed = parts.barriers()
                 .await(
                         party.barrier(),
                         revision,
                         state -> (state.openSince == 0 || state.parties.isEmpty()) ? Boolean.TRUE : null);
-        onEnd(() -> closed.cancel(false));
+        onCompletion(() -> closed.cancel(false));
         then(closed, yes -> begin());
     }
 
     private void awaitOpen() {
         long since = partyRevision;
-        limitTime();
+        startTimeout();
         help();
-        CompletableFuture<Boolean> opened = parts.gatherings().await(party.barrier(), since, state -> {
+        CompletableFuture<Boolean> opened = parts.barriers().await(party.barrier(), since, state -> {
             if (state.openSince > since) {
                 return Boolean.TRUE;
             }
             Long present = state.parties.get(party.key());
             return (present == null || present != since) ? Boolean.FALSE : null;
         });
-        onEnd(() -> opened.cancel(false));
+        onCompletion(() -> opened.cancel(false));
         then(opened, all -> check());
     }
 
     private void help() {
         if (!helps) {
             helps = true;
-            later(HELP_NANOS, this::openIfAllAreIn);
+            later(HELP_NANOS, this::openIfComplete);
         }
     }
 
-    private void openIfAllAreIn() {
-        Map<ByteString, Long> all = parts.gatherings().read(party.barrier(), this::counted);
+    private void openIfComplete() {
+        Map<ByteString, Long> all = parts.barriers().read(party.barrier(), this::counted);
         if (!all.isEmpty()) {
             // After a failure, the next run tries again.
             var unused = open(all);
         }
-        later(HELP_NANOS, this::openIfAllAreIn);
+        later(HELP_NANOS, this::openIfComplete);
     }
 
     /** The parties needed to open the barrier, including this one; empty if there are too few or it is open. */
-    private Map<ByteString, Long> counted(Gathering state) {
+    private Map<ByteString, Long> counted(BarrierState state) {
         Long own = state.parties.get(party.key());
         if (state.openSince != 0 || own == null || own != partyRevision || state.parties.size() < party.parties()) {
             return Map.of();
@@ -151,14 +151,14 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
                 : parts.records().commit(BarrierCommands.open(party, counted));
     }
 
-    private record Standing(@Nullable KeyRecord party, boolean open, long revision) {}
+    private record PartyState(@Nullable KeyRecord party, boolean open, long revision) {}
 
     /** Confirms the state with a linearizable read, so that a party whose lease has expired does not pass. */
     private void check() {
         then(
                 parts.records().reads().brief(ReadOptions.getDefaultInstance(), view -> {
                     Scope scope = Scope.records(party.barrier().namespace());
-                    return new Standing(
+                    return new PartyState(
                             view.get(scope.key(party.key()), 0).orElse(null),
                             view.get(
                                             scope.key(BarrierCommands.openKey(
@@ -181,7 +181,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     }
 
     private void pass(long revision) {
-        answer(passed(revision));
+        respond(passed(revision));
     }
 
     private EnterBarrierResponse passed(long revision) {
@@ -213,8 +213,8 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     }
 
     @Override
-    StoreException tooLate() {
-        int inside = parts.gatherings().read(party.barrier(), state -> state.parties.size());
+    StoreException timeoutError() {
+        int inside = parts.barriers().read(party.barrier(), state -> state.parties.size());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "barrier \"" + party.barrier().name() + "\": " + inside + " other parties have entered after " + waitMs

@@ -29,9 +29,9 @@ final class LatchCalls {
     /** A revision that no record has, for a condition that always fails. */
     private static final long NEVER = -1;
 
-    private final LockParts parts;
+    private final LockContext parts;
 
-    LatchCalls(LockParts parts) {
+    LatchCalls(LockContext parts) {
         this.parts = parts;
     }
 
@@ -61,14 +61,14 @@ final class LatchCalls {
     }
 
     /** The state of a latch that a countdown has read. */
-    private record Seen(long modRevision, Latch latch) {
-        static Seen of(KeyRecord found) {
-            return new Seen(found.modRevision(), GatherView.parse(found.value()).getLatch());
+    private record LatchState(long modRevision, Latch latch) {
+        static LatchState of(KeyRecord found) {
+            return new LatchState(found.modRevision(), BarrierView.parse(found.value()).getLatch());
         }
 
-        static Seen of(KeyValue found) {
-            return new Seen(
-                    found.getModRevision(), GatherView.parse(found.getValue()).getLatch());
+        static LatchState of(KeyValue found) {
+            return new LatchState(
+                    found.getModRevision(), BarrierView.parse(found.getValue()).getLatch());
         }
     }
 
@@ -79,12 +79,12 @@ final class LatchCalls {
         return parts.records()
                 .reads()
                 .brief(ReadOptions.getDefaultInstance(), view -> view.get(key, 0)
-                        .map(Seen::of))
+                        .map(LatchState::of))
                 .thenCompose(seen -> countDown(caller, id, Math.max(1, by), seen.orElse(null), 1));
     }
 
     private CompletableFuture<CountDownResponse> countDown(
-            Caller caller, LockId id, int by, @Nullable Seen seen, int attempt) {
+            Caller caller, LockId id, int by, @Nullable LatchState seen, int attempt) {
         ByteString key = BarrierCommands.latchKey(id.name());
         // Commit even if the count is zero, because an earlier attempt of the same operation may have counted down.
         RecordCommand txn = RecordCommand.by(caller);
@@ -104,7 +104,7 @@ final class LatchCalls {
             if (present.isEmpty()) {
                 throw notFound(id);
             }
-            Seen now = Seen.of(present.get());
+            LatchState now = LatchState.of(present.get());
             if (now.latch.getRemaining() == 0) {
                 return counted(result, present);
             }
@@ -120,7 +120,7 @@ final class LatchCalls {
 
     private CompletableFuture<CountDownResponse> counted(CommandResult result, Optional<KeyValue> present) {
         int remaining = present.map(
-                        found -> GatherView.parse(found.getValue()).getLatch().getRemaining())
+                        found -> BarrierView.parse(found.getValue()).getLatch().getRemaining())
                 .orElse(0);
         return CompletableFuture.completedFuture(CountDownResponse.newBuilder()
                 .setHeader(parts.headers().at(result.getRevision()))

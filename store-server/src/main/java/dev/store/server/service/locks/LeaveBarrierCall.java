@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
     private final BarrierCommands.Party party;
-    private final LockParts parts;
+    private final LockContext parts;
     private final long waitMs;
 
     LeaveBarrierCall(
-            BarrierCommands.Party party, long waitMs, LockParts parts, StreamObserver<LeaveBarrierResponse> observer) {
+            BarrierCommands.Party party, long waitMs, LockContext parts, StreamObserver<LeaveBarrierResponse> observer) {
         super(observer, parts.waits(), waitMs);
         this.party = party;
         this.parts = parts;
@@ -39,18 +39,18 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
             done(result.getRevision());
             return;
         }
-        limitTime();
-        CompletableFuture<Long> empty = parts.gatherings()
+        startTimeout();
+        CompletableFuture<Long> empty = parts.barriers()
                 .await(
                         party.barrier(),
                         result.getRevision(),
                         state -> (state.openSince != openSince || state.parties.isEmpty()) ? state.revision : null);
-        onEnd(() -> empty.cancel(false));
+        onCompletion(() -> empty.cancel(false));
         then(empty, revision -> done(Math.max(revision, result.getRevision())));
     }
 
     private void done(long revision) {
-        answer(LeaveBarrierResponse.newBuilder()
+        respond(LeaveBarrierResponse.newBuilder()
                 .setHeader(parts.headers().at(revision))
                 .build());
     }
@@ -61,8 +61,8 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
     }
 
     @Override
-    StoreException tooLate() {
-        int inside = parts.gatherings().read(party.barrier(), state -> state.parties.size());
+    StoreException timeoutError() {
+        int inside = parts.barriers().read(party.barrier(), state -> state.parties.size());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "barrier \"" + party.barrier().name() + "\": " + inside + " parties have not left after " + waitMs

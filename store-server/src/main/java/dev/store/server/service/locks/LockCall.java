@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class LockCall extends WaitingCall<LockResponse> {
     private static final int ATTACH_TRIES = 8;
 
-    private final LockAsk ask;
-    private final LockParts parts;
-    private volatile @Nullable Place place;
+    private final AcquireRequest request;
+    private final LockContext parts;
+    private volatile @Nullable QueuePosition place;
     private volatile boolean keepsLease;
 
     /**
@@ -42,17 +42,17 @@ final class LockCall extends WaitingCall<LockResponse> {
      * @param ownerRevision the revision at which this call became the entry's owner
      * @param mayWithdraw whether it is certain that no client has been granted the entry
      */
-    private record Place(long token, long ownerRevision, boolean mayWithdraw) {}
+    private record QueuePosition(long token, long ownerRevision, boolean mayWithdraw) {}
 
-    LockCall(LockAsk ask, LockParts parts, StreamObserver<LockResponse> observer) {
-        super(observer, parts.waits(), ask.waitMs());
-        this.ask = ask;
+    LockCall(AcquireRequest request, LockContext parts, StreamObserver<LockResponse> observer) {
+        super(observer, parts.waits(), request.waitMs());
+        this.request = request;
         this.parts = parts;
     }
 
     @Override
     void begin() {
-        if (ask.waitMs() == 0 && ask.queue().kind() == LockQueue.Kind.SEMAPHORE) {
+        if (request.waitMs() == 0 && request.queue().kind() == LockQueue.Kind.SEMAPHORE) {
             then(parts.records().fresh(ReadOptions.getDefaultInstance()), revision -> trySemaphore());
         } else {
             enterIfThereIsRoom();
@@ -60,11 +60,11 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private void enterIfThereIsRoom() {
-        int size = parts.queues().read(ask.lock(), Queue::size);
+        int size = parts.queues().read(request.lock(), WaitQueue::size);
         if (size >= dev.store.api.Limits.LOCK_QUEUE) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "lock \"" + ask.lock().name() + "\": " + size + " holders and waiters (expected: fewer than "
+                    "lock \"" + request.lock().name() + "\": " + size + " holders and waiters (expected: fewer than "
                             + dev.store.api.Limits.LOCK_QUEUE + ")");
         }
         enter();
@@ -73,13 +73,13 @@ final class LockCall extends WaitingCall<LockResponse> {
     private void trySemaphore() {
         boolean full = parts.queues()
                 .read(
-                        ask.lock(),
-                        queue -> queue.permits() == ask.queue().permits() && queue.holders() >= queue.permits());
+                        request.lock(),
+                        queue -> queue.permits() == request.queue().permits() && queue.holders() >= queue.permits());
         if (full) {
             // The owner may already hold one of the permits.
             then(parts.records().reads().brief(ReadOptions.getDefaultInstance(), this::owner), owner -> {
                 if (owner == null) {
-                    fail(tooLate());
+                    fail(timeoutError());
                 } else {
                     enter();
                 }
@@ -90,7 +90,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private void enter() {
-        then(parts.records().commit(LockCommands.enter(ask)), this::entered);
+        then(parts.records().commit(LockCommands.enter(request)), this::entered);
     }
 
     private void entered(CommandResult result) {
@@ -100,16 +100,16 @@ final class LockCall extends WaitingCall<LockResponse> {
             return;
         }
         KeyValue owner = LockOps.found(txn, 2).orElseThrow();
-        if (LockOps.owner(owner.getValue()).getCall() != ask.call()) {
+        if (LockOps.owner(owner.getValue()).getCall() != request.call()) {
             // This is the stored result of an earlier attempt of the same operation, whose call may be about to
             // withdraw.
             attach(owner, 1, () -> fail(lost("it was removed from the queue")));
             return;
         }
-        stand(new Place(LockCommands.token(txn), result.getRevision(), true));
-        if (LockCommands.served(ask, txn)) {
+        setPosition(new QueuePosition(LockCommands.token(txn), result.getRevision(), true));
+        if (LockCommands.isGranted(request, txn)) {
             grant(result.getRevision());
-        } else if (LockCommands.mayBeServed(ask)) {
+        } else if (LockCommands.mayBeGranted(request)) {
             // The timeout starts only if the entry has to wait. Otherwise a short one would expire with permits free.
             check();
         } else {
@@ -119,14 +119,14 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     private void notEntered(TxnResult txn) {
         KeyValue owner = LockOps.found(txn, 0).orElse(null);
-        Heads heads = Heads.of(txn, 1);
+        QueueHeads heads = QueueHeads.of(txn, 1);
         if (owner != null) {
             // If the other call withdraws before this one owns the entry, this call joins the queue itself.
             attach(owner, 1, this::enter);
-        } else if (heads.conflict(ask.queue()).isPresent()) {
-            fail(mismatch(heads.conflict(ask.queue()).get()));
+        } else if (heads.conflict(request.queue()).isPresent()) {
+            fail(mismatch(heads.conflict(request.queue()).get()));
         } else {
-            fail(heads.notInTime(ask.lock().name(), ask.waitMs()));
+            fail(heads.timeout(request.lock().name(), request.waitMs()));
         }
     }
 
@@ -137,12 +137,12 @@ final class LockCall extends WaitingCall<LockResponse> {
      */
     private void attach(KeyValue owner, int attempt, Runnable gone) {
         LockOwnerRecord found = LockOps.owner(owner.getValue());
-        if (!found.getQueue().equals(ask.queue().part())) {
-            fail(LockErrors.otherPlace(ask, LockQueue.of(found.getQueue())));
+        if (!found.getQueue().equals(request.queue().part())) {
+            fail(LockErrors.queuedInOtherMode(request, LockQueue.of(found.getQueue())));
             return;
         }
-        if (ask.waitMs() > 0) {
-            speakFor(owner, attempt, gone);
+        if (request.waitMs() > 0) {
+            takeOwnership(owner, attempt, gone);
             return;
         }
         // A try-lock must not displace a waiting call.
@@ -152,17 +152,17 @@ final class LockCall extends WaitingCall<LockResponse> {
                         .brief(ReadOptions.getDefaultInstance(), view -> holds(view, owner.getCreateRevision())),
                 holds -> {
                     if (holds) {
-                        speakFor(owner, attempt, gone);
+                        takeOwnership(owner, attempt, gone);
                     } else {
-                        fail(tooLate());
+                        fail(timeoutError());
                     }
                 });
     }
 
-    private void speakFor(KeyValue owner, int attempt, Runnable gone) {
-        then(parts.records().commit(LockCommands.attach(ask, owner)), result -> {
+    private void takeOwnership(KeyValue owner, int attempt, Runnable gone) {
+        then(parts.records().commit(LockCommands.attach(request, owner)), result -> {
             if (result.getTxn().getSucceeded()) {
-                stand(new Place(owner.getCreateRevision(), result.getRevision(), false));
+                setPosition(new QueuePosition(owner.getCreateRevision(), result.getRevision(), false));
                 check();
                 return;
             }
@@ -177,19 +177,19 @@ final class LockCall extends WaitingCall<LockResponse> {
         });
     }
 
-    private void stand(Place found) {
+    private void setPosition(QueuePosition found) {
         place = found;
-        if (hasEnded()) {
+        if (isCompleted()) {
             var unused = withdraw();
         }
     }
 
     private void await() {
-        Place standing = standing();
-        limitTime();
+        QueuePosition position = position();
+        startTimeout();
         keepOwnLease();
-        CompletableFuture<QueueView.Turn> turn = parts.queues().await(ask.lock(), standing.token);
-        onEnd(() -> turn.cancel(false));
+        CompletableFuture<QueueView.WaitOutcome> turn = parts.queues().await(request.lock(), position.token);
+        onCompletion(() -> turn.cancel(false));
         then(turn, outcome -> {
             switch (outcome) {
                 case HOLDS -> check();
@@ -200,21 +200,21 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     /** The client learns the lease id only from the response, so this member renews the lease while the call waits. */
     private void keepOwnLease() {
-        if (ask.ownLease() && !keepsLease) {
+        if (request.ownLease() && !keepsLease) {
             keepsLease = true;
-            later(ask.ttlMs() * 1_000_000L / 3, this::renewOwnLease);
+            later(request.ttlMs() * 1_000_000L / 3, this::renewOwnLease);
         }
     }
 
     private void renewOwnLease() {
         // A failure is noticed when the lease expires and the entry disappears.
         var unused = parts.replica()
-                .keepAlive(ask.lock().namespace(), java.util.List.of(ask.leaseId()))
-                .whenComplete((reply, failure) -> later(ask.ttlMs() * 1_000_000L / 3, this::renewOwnLease));
+                .keepAlive(request.lock().namespace(), java.util.List.of(request.leaseId()))
+                .whenComplete((reply, failure) -> later(request.ttlMs() * 1_000_000L / 3, this::renewOwnLease));
     }
 
     /** The current state of the entry in the keyspace. */
-    private record Standing(@Nullable KeyRecord owner, boolean holds, long revision) {
+    private record EntryStatus(@Nullable KeyRecord owner, boolean holds, long revision) {
         /** Whether a try-lock of the same owner found the lock held before this call was notified. */
         boolean isSharedByOwner() {
             return holds && owner != null && LockOps.owner(owner.value()).getFoundHolding();
@@ -223,82 +223,82 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     /** Grants the lock only after a linearizable read has confirmed that the entry still exists. */
     private void check() {
-        Place standing = standing();
+        QueuePosition position = position();
         then(
                 parts.records()
                         .reads()
                         .brief(
                                 ReadOptions.getDefaultInstance(),
-                                view -> new Standing(owner(view), holds(view, standing.token), view.revision())),
+                                view -> new EntryStatus(owner(view), holds(view, position.token), view.revision())),
                 now -> {
-                    if (now.owner == null || now.owner.createRevision() != standing.token) {
+                    if (now.owner == null || now.owner.createRevision() != position.token) {
                         fail(lost("its lease expired or was revoked, or it was removed from the queue"));
-                    } else if (now.owner.modRevision() != standing.ownerRevision && !now.isSharedByOwner()) {
+                    } else if (now.owner.modRevision() != position.ownerRevision && !now.isSharedByOwner()) {
                         fail(lost("a newer call by the same owner has replaced this one"));
                     } else if (now.holds) {
                         grant(now.revision);
                     } else {
                         // No client has been granted an entry that is still waiting.
-                        stand(new Place(standing.token, standing.ownerRevision, true));
+                        setPosition(new QueuePosition(position.token, position.ownerRevision, true));
                         await();
                     }
                 });
     }
 
     private @Nullable KeyRecord owner(KeyspaceView view) {
-        return view.get(Scope.records(ask.lock().namespace()).key(ask.ownerKey()), 0)
+        return view.get(Scope.records(request.lock().namespace()).key(request.ownerKey()), 0)
                 .orElse(null);
     }
 
     private boolean holds(KeyspaceView view, long token) {
-        return LockGuards.holding(view, ask.lock().namespace(), ask.lock().name(), token)
+        return LockGuards.holding(view, request.lock().namespace(), request.lock().name(), token)
                 .isPresent();
     }
 
     private void grant(long revision) {
-        answer(LockResponse.newBuilder()
+        respond(LockResponse.newBuilder()
                 .setHeader(parts.headers().at(revision))
-                .setToken(standing().token)
-                .setLeaseId(ask.leaseId())
+                .setToken(position().token)
+                .setLeaseId(request.leaseId())
                 .build());
     }
 
-    private Place standing() {
+    private QueuePosition position() {
         return java.util.Objects.requireNonNull(place, "the call has no queue position");
     }
 
     @Override
     CompletableFuture<Optional<LockResponse>> withdraw() {
-        Place standing = place;
-        if (standing == null || !standing.mayWithdraw) {
+        QueuePosition position = place;
+        if (position == null || !position.mayWithdraw) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return parts.records()
-                .commit(LockCommands.withdraw(ask, standing.token, standing.ownerRevision))
-                .thenCompose(result -> result.getTxn().getSucceeded() && ask.ownLease()
-                        ? endLease(parts, ask.caller(), ask.leaseId())
+                .commit(LockCommands.withdraw(request, position.token, position.ownerRevision))
+                .thenCompose(result -> result.getTxn().getSucceeded() && request.ownLease()
+                        ? revokeLease(parts, request.caller(), request.leaseId())
                         : CompletableFuture.completedFuture(null))
                 .thenApply(done -> Optional.empty());
     }
 
     /** Revokes a lease that was granted together with an entry. It may have expired already. */
-    static CompletableFuture<?> endLease(LockParts parts, Caller caller, long leaseId) {
+    static CompletableFuture<?> revokeLease(LockContext parts, Caller caller, long leaseId) {
         return parts.records()
                 .commit(RecordCommand.by(caller.with(null)).revoke(leaseId).build())
                 .handle((done, failure) -> null);
     }
 
     @Override
-    StoreException tooLate() {
-        Entry holder = parts.queues().read(ask.lock(), Queue::first);
-        return LockErrors.notInTime(ask, holder);
+    StoreException timeoutError() {
+        QueueEntry holder = parts.queues().read(request.lock(), WaitQueue::first);
+        return LockErrors.timeout(request, holder);
     }
 
     private StoreException lost(String why) {
-        return LockErrors.lost(ask, why);
+        return LockErrors.lost(request, why);
     }
 
     private StoreException mismatch(LockQueue present) {
-        return LockErrors.mismatch(ask, present);
+        return LockErrors.mismatch(request, present);
     }
 }

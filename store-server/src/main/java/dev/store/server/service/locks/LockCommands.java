@@ -27,31 +27,31 @@ final class LockCommands {
      * if a try-lock would have to wait.
      *
      * <p>Results of {@code then}: the put of the owner, the put of the entry, the owner record, the queue heads that
-     * decide the grant. Results of {@code otherwise}: the owner record, {@link Heads}.
+     * decide the grant. Results of {@code otherwise}: the owner record, {@link QueueHeads}.
      */
-    static Command enter(LockAsk ask) {
-        String name = ask.lock().name();
-        LockQueue queue = ask.queue();
-        RecordCommand txn = RecordCommand.by(ask.caller());
-        if (ask.ownLease()) {
-            txn.grant(ask.leaseId(), ask.ttlMs());
+    static Command enter(AcquireRequest request) {
+        String name = request.lock().name();
+        LockQueue queue = request.queue();
+        RecordCommand txn = RecordCommand.by(request.caller());
+        if (request.ownLease()) {
+            txn.grant(request.leaseId(), request.ttlMs());
         }
-        txn.whenMissing(LockOps.key(ask.ownerKey()));
-        otherUse(txn, name, queue);
-        if (ask.waitMs() == 0) {
-            nobodyBefore(txn, name, queue);
+        txn.whenMissing(LockOps.key(request.ownerKey()));
+        requireNoConflictingMode(txn, name, queue);
+        if (request.waitMs() == 0) {
+            requireUncontended(txn, name, queue);
         }
-        txn.then(LockOps.put(ask.ownerKey(), ownerRecord(ask), ask.leaseId()))
+        txn.then(LockOps.put(request.ownerKey(), ownerRecord(request), request.leaseId()))
                 .then(LockOps.append(
                         queue.prefix(name),
                         LockWaiterRecord.newBuilder()
-                                .setOwner(ask.owner())
-                                .setValue(ask.value())
-                                .setFromAddress(ask.caller().address())
-                                .setFromInterface(ask.caller().recordedVia())
+                                .setOwner(request.owner())
+                                .setValue(request.value())
+                                .setFromAddress(request.caller().address())
+                                .setFromInterface(request.caller().recordedVia())
                                 .build(),
-                        ask.leaseId()))
-                .then(LockOps.read(ask.ownerKey()));
+                        request.leaseId()))
+                .then(LockOps.read(request.ownerKey()));
         if (queue.kind() == LockQueue.Kind.SEMAPHORE) {
             txn.then(LockOps.range(Range.newBuilder()
                     .setKeys(LockOps.prefix(queue.prefix(name)))
@@ -61,13 +61,13 @@ final class LockCommands {
             txn.then(LockOps.readFirst(LockQueue.EXCLUSIVE.prefix(name)))
                     .then(LockOps.readFirst(LockQueue.SHARED.prefix(name)));
         }
-        txn.otherwise(LockOps.read(ask.ownerKey()));
-        Heads.reads(name).forEach(txn::otherwise);
+        txn.otherwise(LockOps.read(request.ownerKey()));
+        QueueHeads.reads(name).forEach(txn::otherwise);
         return txn.build();
     }
 
     /** Requires that the name is not in use in a conflicting mode. */
-    private static void otherUse(RecordCommand txn, String name, LockQueue queue) {
+    private static void requireNoConflictingMode(RecordCommand txn, String name, LockQueue queue) {
         ByteString semaphores = LockQueue.semaphorePrefix(name);
         if (queue.kind() != LockQueue.Kind.SEMAPHORE) {
             txn.whenMissing(LockOps.prefix(semaphores));
@@ -80,7 +80,7 @@ final class LockCommands {
                 .whenMissing(LockOps.span(KeyRange.successor(mine), KeyRange.successor(semaphores)));
     }
 
-    private static void nobodyBefore(RecordCommand txn, String name, LockQueue queue) {
+    private static void requireUncontended(RecordCommand txn, String name, LockQueue queue) {
         // A compare cannot count permits, so a try-lock on a semaphore checks first, and withdraws if it must wait.
         if (queue.kind() != LockQueue.Kind.SEMAPHORE) {
             txn.whenMissing(LockOps.prefix(LockQueue.EXCLUSIVE.prefix(name)));
@@ -90,11 +90,11 @@ final class LockCommands {
         }
     }
 
-    private static LockOwnerRecord ownerRecord(LockAsk ask) {
+    private static LockOwnerRecord ownerRecord(AcquireRequest request) {
         return LockOwnerRecord.newBuilder()
-                .setQueue(ask.queue().part())
-                .setCall(ask.call())
-                .setOwnLease(ask.ownLease())
+                .setQueue(request.queue().part())
+                .setCall(request.call())
+                .setOwnLease(request.ownLease())
                 .build();
     }
 
@@ -104,61 +104,61 @@ final class LockCommands {
     }
 
     /** Whether the entry that {@link #enter} created was granted immediately; false if that is not known. */
-    static boolean served(LockAsk ask, TxnResult entered) {
+    static boolean isGranted(AcquireRequest request, TxnResult entered) {
         long token = token(entered);
-        return switch (ask.queue().kind()) {
+        return switch (request.queue().kind()) {
             case EXCLUSIVE -> isFirst(LockOps.found(entered, 3), token) && isFirst(LockOps.found(entered, 4), token);
             case SHARED -> isFirst(LockOps.found(entered, 3), token);
             case SEMAPHORE ->
                 entered.getResults(3).getRange().getEntriesList().stream()
-                        .anyMatch(entry -> Heads.token(entry) == token);
+                        .anyMatch(entry -> QueueHeads.token(entry) == token);
         };
     }
 
     /**
-     * Whether an entry may hold a permit although {@link #served} returned false, because not all permits were counted.
+     * Whether an entry may hold a permit although {@link #isGranted} returned false, because not all permits were counted.
      */
-    static boolean mayBeServed(LockAsk ask) {
-        return ask.queue().kind() == LockQueue.Kind.SEMAPHORE && ask.queue().permits() > COUNTED_PERMITS;
+    static boolean mayBeGranted(AcquireRequest request) {
+        return request.queue().kind() == LockQueue.Kind.SEMAPHORE && request.queue().permits() > COUNTED_PERMITS;
     }
 
     private static boolean isFirst(Optional<KeyValue> head, long token) {
-        return head.isEmpty() || Heads.token(head.get()) >= token;
+        return head.isEmpty() || QueueHeads.token(head.get()) >= token;
     }
 
     /** Makes a call the owner of an entry that another call created. Result of {@code otherwise}: owner record. */
-    static Command attach(LockAsk ask, KeyValue owner) {
-        return RecordCommand.by(ask.caller().with(null))
-                .whenModifiedAt(ask.ownerKey(), owner.getModRevision())
+    static Command attach(AcquireRequest request, KeyValue owner) {
+        return RecordCommand.by(request.caller().with(null))
+                .whenModifiedAt(request.ownerKey(), owner.getModRevision())
                 .then(LockOps.change(
-                        ask.ownerKey(),
+                        request.ownerKey(),
                         LockOps.owner(owner.getValue()).toBuilder()
-                                .setCall(ask.call())
-                                .setFoundHolding(ask.waitMs() == 0)
+                                .setCall(request.call())
+                                .setFoundHolding(request.waitMs() == 0)
                                 .build()))
-                .otherwise(LockOps.read(ask.ownerKey()))
+                .otherwise(LockOps.read(request.ownerKey()))
                 .build();
     }
 
     /** Removes an entry if the call still owns it. */
-    static Command withdraw(LockAsk ask, long token, long ownerRevision) {
-        return RecordCommand.by(ask.caller().with(null))
-                .whenModifiedAt(ask.ownerKey(), ownerRevision)
-                .then(LockOps.delete(ask.ownerKey()))
-                .then(LockOps.delete(ask.queue().key(ask.lock().name(), token)))
+    static Command withdraw(AcquireRequest request, long token, long ownerRevision) {
+        return RecordCommand.by(request.caller().with(null))
+                .whenModifiedAt(request.ownerKey(), ownerRevision)
+                .then(LockOps.delete(request.ownerKey()))
+                .then(LockOps.delete(request.queue().key(request.lock().name(), token)))
                 .build();
     }
 
     /**
      * Removes an entry by its token. Results of {@code then}: the deletions of owner and entry. Results of
-     * {@code otherwise}: {@link Heads}.
+     * {@code otherwise}: {@link QueueHeads}.
      */
     static Command unlock(Caller caller, LockId lock, ByteString ownerKey, long token, LockQueue queue) {
         RecordCommand txn = RecordCommand.by(caller)
                 .whenCreatedAt(ownerKey, token)
                 .then(LockOps.delete(ownerKey))
                 .then(LockOps.delete(queue.key(lock.name(), token)));
-        Heads.reads(lock.name()).forEach(txn::otherwise);
+        QueueHeads.reads(lock.name()).forEach(txn::otherwise);
         return txn.build();
     }
 
@@ -170,7 +170,7 @@ final class LockCommands {
     }
 
     /** The key prefix of all entries in the queue of a lock. */
-    static ByteString everyone(String name) {
+    static ByteString entriesPrefix(String name) {
         return RecordKey.of(RecordKind.LOCK_WAITER, name);
     }
 }

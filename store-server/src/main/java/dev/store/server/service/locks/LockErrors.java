@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class LockErrors {
     private LockErrors() {}
 
-    static StoreException notInTime(LockAsk ask, @Nullable Entry holder) {
+    static StoreException timeout(AcquireRequest request, @Nullable QueueEntry holder) {
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
-                "lock \"" + ask.lock().name() + "\" was not granted within " + ask.waitMs() + " ms ("
+                "lock \"" + request.lock().name() + "\" was not granted within " + request.waitMs() + " ms ("
                         + (holder == null
                                 ? "it no longer has a holder"
                                 : "it is held by \"" + holder.owner() + "\" with token " + holder.token())
@@ -27,37 +27,37 @@ final class LockErrors {
                 null);
     }
 
-    static StoreException lost(LockAsk ask, String why) {
+    static StoreException lost(AcquireRequest request, String why) {
         return new StoreException(
                 ErrorCode.LOCK_LOST,
-                "lock \"" + ask.lock().name() + "\": the entry of owner \"" + ask.owner() + "\" under lease "
-                        + ask.leaseId() + " was lost: " + why);
+                "lock \"" + request.lock().name() + "\": the entry of owner \"" + request.owner() + "\" under lease "
+                        + request.leaseId() + " was lost: " + why);
     }
 
-    static StoreException noPlace(String name, String owner, long leaseId) {
+    static StoreException notInQueue(String name, String owner, long leaseId) {
         return new StoreException(
                 ErrorCode.LOCK_NOT_HELD,
                 "lock \"" + name + "\": owner \"" + owner + "\" is not in its queue under lease " + leaseId
                         + " (expected: an owner that holds or waits for the lock)");
     }
 
-    static StoreException mismatch(LockAsk ask, LockQueue present) {
+    static StoreException mismatch(AcquireRequest request, LockQueue present) {
         return new StoreException(
                 ErrorCode.LOCK_MISMATCH,
-                "lock \"" + ask.lock().name() + "\": requested as " + said(ask.queue()) + " (expected: " + said(present)
+                "lock \"" + request.lock().name() + "\": requested as " + describe(request.queue()) + " (expected: " + describe(present)
                         + ", which is how it is currently used)");
     }
 
     /** The error for an owner that is already in the queue with a different mode. */
-    static StoreException otherPlace(LockAsk ask, LockQueue present) {
+    static StoreException queuedInOtherMode(AcquireRequest request, LockQueue present) {
         return new StoreException(
                 ErrorCode.LOCK_MISMATCH,
-                "lock \"" + ask.lock().name() + "\": requested as " + said(ask.queue()) + " by owner \"" + ask.owner()
-                        + "\", which is already in the queue for " + said(present)
+                "lock \"" + request.lock().name() + "\": requested as " + describe(request.queue()) + " by owner \"" + request.owner()
+                        + "\", which is already in the queue for " + describe(present)
                         + " (expected: the same mode; or unlock first)");
     }
 
-    private static String said(LockQueue queue) {
+    private static String describe(LockQueue queue) {
         return switch (queue.kind()) {
             case EXCLUSIVE -> "an exclusive lock";
             case SHARED -> "a shared lock";

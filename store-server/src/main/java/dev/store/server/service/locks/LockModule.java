@@ -13,27 +13,27 @@ import org.jspecify.annotations.Nullable;
 /** The server module for locks and coordination. */
 public final class LockModule implements ServerModule {
     private final QueueView queues = new QueueView();
-    private final GatherView gatherings = new GatherView();
+    private final BarrierView barriers = new BarrierView();
     private volatile @Nullable Open open;
 
     /** This member's waiting calls and observers. */
-    private record Open(Waits waits, ObserveStreams observers) {}
+    private record Open(WaitingCalls waits, ObserveStreams observers) {}
 
     @Override
     public List<RecordView> views() {
-        return List.of(queues, gatherings);
+        return List.of(queues, barriers);
     }
 
     @Override
     public void open(ServerContext core, Ports ports) {
-        Waits waits = new Waits(core.threads().timer());
-        LockParts parts = new LockParts(
+        WaitingCalls waits = new WaitingCalls(core.threads().timer());
+        LockContext parts = new LockContext(
                 core.records(),
                 core.replica(),
                 new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()),
                 core.headers(),
                 queues,
-                gatherings,
+                barriers,
                 waits);
         ObserveStreams observers = new ObserveStreams(parts);
         open = new Open(waits, observers);
@@ -41,8 +41,8 @@ public final class LockModule implements ServerModule {
     }
 
     @Override
-    public void measure(MetricsCollector figures) {
-        queues.measure(figures);
+    public void measure(MetricsCollector metrics) {
+        queues.measure(metrics);
     }
 
     /**
@@ -53,8 +53,8 @@ public final class LockModule implements ServerModule {
     public void onLeaderLost(StoreException cause) {
         Open callers = open;
         if (callers != null) {
-            callers.waits.endAll(cause);
-            callers.observers.endAll(cause);
+            callers.waits.failAll(cause);
+            callers.observers.closeAll(cause);
         }
     }
 

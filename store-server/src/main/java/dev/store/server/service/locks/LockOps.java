@@ -79,8 +79,8 @@ final class LockOps {
     }
 
     /** The first entry that the range operation at an index returned. */
-    static Optional<KeyValue> found(TxnResult result, int place) {
-        TxnOpResult op = result.getResults(place);
+    static Optional<KeyValue> found(TxnResult result, int index) {
+        TxnOpResult op = result.getResults(index);
         List<KeyValue> entries = op.getRange().getEntriesList();
         return entries.isEmpty() ? Optional.empty() : Optional.of(entries.get(0));
     }

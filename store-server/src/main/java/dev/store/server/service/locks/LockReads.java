@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves the read-only lock requests: verify, describe and list. */
 final class LockReads {
-    private final LockParts parts;
+    private final LockContext parts;
 
-    LockReads(LockParts parts) {
+    LockReads(LockContext parts) {
         this.parts = parts;
     }
 
@@ -34,7 +34,7 @@ final class LockReads {
                     .setHeld(entry.isPresent());
             entry.or(() -> LockGuards.firstHolder(view, id.namespace(), id.name()))
                     .ifPresent(found -> response.setHolder(
-                            Entry.of(found.key(), found.keyRecord()).holder()));
+                            QueueEntry.of(found.key(), found.keyRecord()).holder()));
             return response.build();
         });
     }
@@ -78,13 +78,13 @@ final class LockReads {
         });
     }
 
-    private static LockSummary summary(LockId id, Queue queue) {
+    private static LockSummary summary(LockId id, WaitQueue queue) {
         LockSummary.Builder summary = LockSummary.newBuilder()
                 .setName(id.name())
                 .setHolderCount(queue.holders())
                 .setWaiterCount(queue.size() - queue.holders())
                 .setPermits(queue.permits());
-        Entry first = queue.first();
+        QueueEntry first = queue.first();
         return first == null
                 ? summary.build()
                 : summary.setHolder(first.holder()).build();
@@ -99,7 +99,7 @@ final class LockReads {
 
     /** Finds the queue of an entry in the view, or else in the keyspace. */
     CompletableFuture<Optional<LockQueue>> queueOf(LockId id, long token, com.google.protobuf.ByteString ownerKey) {
-        Entry known = parts.queues().read(id, queue -> queue.get(token));
+        QueueEntry known = parts.queues().read(id, queue -> queue.get(token));
         if (known != null) {
             return CompletableFuture.completedFuture(Optional.of(known.queue()));
         }

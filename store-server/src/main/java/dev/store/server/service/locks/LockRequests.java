@@ -57,7 +57,7 @@ final class LockRequests {
     }
 
     /** Validates a request to acquire a lock. */
-    static LockAsk lock(Caller caller, LockRequest request) {
+    static AcquireRequest lock(Caller caller, LockRequest request) {
         LockId id = id(caller, request.getName());
         value(request.getValue().size());
         if ((request.getLeaseId() == 0) == (request.getTtlMs() == 0)) {
@@ -71,7 +71,7 @@ final class LockRequests {
             lease = operation == null ? randomId() : leaseOf(operation);
         }
         Requests.leaseId(lease);
-        return new LockAsk(
+        return new AcquireRequest(
                 caller,
                 id,
                 owner(request.getOwner()),

@@ -25,19 +25,19 @@ import io.grpc.stub.ServerCallStreamObserver;
 
 /** The {@code store.v1.Locks} service: validates requests and dispatches them. */
 final class LockService implements BindableService {
-    private final LockParts parts;
+    private final LockContext parts;
     private final ObserveStreams observers;
     private final Quotas quotas;
     private final LockReads reads;
-    private final HoldCalls holds;
+    private final LockHolderCalls holds;
     private final LatchCalls latches;
 
-    LockService(LockParts parts, ObserveStreams observers, Quotas quotas) {
+    LockService(LockContext parts, ObserveStreams observers, Quotas quotas) {
         this.quotas = quotas;
         this.parts = parts;
         this.observers = observers;
         this.reads = new LockReads(parts);
-        this.holds = new HoldCalls(parts, reads);
+        this.holds = new LockHolderCalls(parts, reads);
         this.latches = new LatchCalls(parts);
     }
 

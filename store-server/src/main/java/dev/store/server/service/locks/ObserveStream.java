@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 final class ObserveStream implements QueueView.Observer {
     private final ResponseHeaders headers;
     private final ServerCallStreamObserver<ObserveLockResponse> call;
-    private @Nullable State untold;
+    private @Nullable State pending;
     private boolean sending;
     private boolean ended;
 
-    private record State(long revision, @Nullable Entry holder) {}
+    private record State(long revision, @Nullable QueueEntry holder) {}
 
     ObserveStream(ResponseHeaders headers, ServerCallStreamObserver<ObserveLockResponse> call) {
         this.headers = headers;
@@ -24,9 +24,9 @@ final class ObserveStream implements QueueView.Observer {
     }
 
     @Override
-    public void onHolder(long revision, @Nullable Entry holder) {
+    public void onHolder(long revision, @Nullable QueueEntry holder) {
         synchronized (this) {
-            untold = new State(revision, holder);
+            pending = new State(revision, holder);
         }
         send();
     }
@@ -69,11 +69,11 @@ final class ObserveStream implements QueueView.Observer {
     }
 
     private synchronized @Nullable State next() {
-        State state = ended || !call.isReady() ? null : untold;
+        State state = ended || !call.isReady() ? null : pending;
         if (state == null) {
             sending = false;
         } else {
-            untold = null;
+            pending = null;
         }
         return state;
     }

@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The open streams that observe lock holders on this member. */
 final class ObserveStreams {
-    private final LockParts parts;
+    private final LockContext parts;
     private final Map<ObserveStream, LockId> open = new ConcurrentHashMap<>();
     private volatile boolean stopped;
 
-    ObserveStreams(LockParts parts) {
+    ObserveStreams(LockContext parts) {
         this.parts = parts;
     }
 
@@ -46,11 +46,11 @@ final class ObserveStreams {
 
     void stop() {
         stopped = true;
-        endAll(Waits.stopping());
+        closeAll(WaitingCalls.stopping());
     }
 
     /** Closes all open streams. */
-    void endAll(StoreException cause) {
+    void closeAll(StoreException cause) {
         open.forEach((stream, id) -> {
             open.remove(stream);
             parts.queues().unobserve(id, stream);

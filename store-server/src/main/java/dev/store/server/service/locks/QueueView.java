@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueView implements RecordView {
     /** The outcome of waiting for an entry. */
-    enum Turn {
+    enum WaitOutcome {
         /** The entry holds the lock. */
         HOLDS,
         /** The entry does not exist. */
@@ -39,23 +39,23 @@ final class QueueView implements RecordView {
     /** Receives changes of a lock's longest holder. */
     interface Observer {
         /** Called in order; must not block. */
-        void onHolder(long revision, @Nullable Entry holder);
+        void onHolder(long revision, @Nullable QueueEntry holder);
     }
 
     /** A call that waits for an entry to be granted. */
-    private record Waiting(LockId lock, long token, CompletableFuture<Turn> turn) {}
+    private record Waiter(LockId lock, long token, CompletableFuture<WaitOutcome> turn) {}
 
     private final Object monitor = new Object();
-    private TreeMap<LockId, Queue> queues = new TreeMap<>();
-    private TreeMap<LockId, Queue> loading = new TreeMap<>();
-    private final Map<LockId, TreeMap<Long, List<Waiting>>> waiting = new HashMap<>();
+    private TreeMap<LockId, WaitQueue> queues = new TreeMap<>();
+    private TreeMap<LockId, WaitQueue> loading = new TreeMap<>();
+    private final Map<LockId, TreeMap<Long, List<Waiter>>> waiting = new HashMap<>();
     private final Map<LockId, Set<Observer>> observers = new HashMap<>();
-    private final Map<LockId, @Nullable Entry> told = new HashMap<>();
+    private final Map<LockId, @Nullable QueueEntry> lastNotified = new HashMap<>();
     private final ViewMemory memory = ViewMemory.part("places at locks", 16);
     private long heldBytes;
     private long holders;
     /** The total number of holders and waiters. */
-    private long places;
+    private long entryCount;
 
     /** The revision of the last applied change to a lock; -1 before the first load. */
     private long revision = -1;
@@ -84,27 +84,27 @@ final class QueueView implements RecordView {
     @Override
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
         LockId id = id(namespace, key);
-        Queue shown = queues.get(id);
-        Entry known = shown == null ? null : shown.get(RecordKey.number(key));
+        WaitQueue shown = queues.get(id);
+        QueueEntry known = shown == null ? null : shown.get(RecordKey.number(key));
         // Reuse unchanged entries, so that a reload does not need twice the memory.
-        loading.computeIfAbsent(id, absent -> new Queue())
-                .load(known != null && known.revision() == present.modRevision() ? known : Entry.of(key, present));
+        loading.computeIfAbsent(id, absent -> new WaitQueue())
+                .load(known != null && known.revision() == present.modRevision() ? known : QueueEntry.of(key, present));
     }
 
     @Override
     public void loaded(long atRevision) {
         List<Runnable> woken = new ArrayList<>();
         synchronized (monitor) {
-            loading.values().forEach(Queue::loaded);
+            loading.values().forEach(WaitQueue::loaded);
             queues = loading;
             loading = new TreeMap<>();
             revision = atRevision;
-            heldBytes = queues.values().stream().mapToLong(Queue::sizeBytes).sum();
-            holders = queues.values().stream().mapToLong(Queue::holders).sum();
-            places = queues.values().stream().mapToLong(Queue::size).sum();
+            heldBytes = queues.values().stream().mapToLong(WaitQueue::sizeBytes).sum();
+            holders = queues.values().stream().mapToLong(WaitQueue::holders).sum();
+            entryCount = queues.values().stream().mapToLong(WaitQueue::size).sum();
             memory.setHeldBytes(heldBytes);
             new ArrayList<>(waiting.keySet()).forEach(id -> wake(id, woken));
-            new ArrayList<>(observers.keySet()).forEach(id -> tell(id, woken));
+            new ArrayList<>(observers.keySet()).forEach(id -> notifyObservers(id, woken));
         }
         woken.forEach(Runnable::run);
     }
@@ -117,25 +117,25 @@ final class QueueView implements RecordView {
             for (RecordChange change : changes) {
                 LockId id = id(change.namespace(), change.key());
                 KeyRecord current = change.current();
-                Queue queue = queues.computeIfAbsent(id, absent -> new Queue());
+                WaitQueue queue = queues.computeIfAbsent(id, absent -> new WaitQueue());
                 heldBytes -= queue.sizeBytes();
                 holders -= queue.holders();
-                places -= queue.size();
+                entryCount -= queue.size();
                 if (current == null) {
                     queue.remove(RecordKey.number(change.key()));
                 } else {
-                    queue.put(Entry.of(change.key(), current));
+                    queue.put(QueueEntry.of(change.key(), current));
                 }
                 heldBytes += queue.sizeBytes();
                 holders += queue.holders();
-                places += queue.size();
+                entryCount += queue.size();
                 touched.add(id);
             }
             memory.setHeldBytes(heldBytes);
             revision = atRevision;
             for (LockId id : touched) {
                 wake(id, woken);
-                tell(id, woken);
+                notifyObservers(id, woken);
                 queues.computeIfPresent(id, (same, queue) -> queue.isEmpty() ? null : queue);
             }
         }
@@ -147,9 +147,9 @@ final class QueueView implements RecordView {
     }
 
     /** Completes when the entry is granted or removed. Cancel the future to stop waiting. */
-    CompletableFuture<Turn> await(LockId id, long token) {
-        CompletableFuture<Turn> turn = new CompletableFuture<>();
-        Waiting waiter = new Waiting(id, token, turn);
+    CompletableFuture<WaitOutcome> await(LockId id, long token) {
+        CompletableFuture<WaitOutcome> turn = new CompletableFuture<>();
+        Waiter waiter = new Waiter(id, token, turn);
         List<Runnable> woken = new ArrayList<>();
         synchronized (monitor) {
             waiting.computeIfAbsent(id, absent -> new TreeMap<>())
@@ -160,16 +160,16 @@ final class QueueView implements RecordView {
         woken.forEach(Runnable::run);
         var unused = turn.whenComplete((done, failure) -> {
             if (failure != null) {
-                forget(waiter);
+                removeWaiter(waiter);
             }
         });
         return turn;
     }
 
-    private void forget(Waiting waiter) {
+    private void removeWaiter(Waiter waiter) {
         synchronized (monitor) {
-            TreeMap<Long, List<Waiting>> ofLock = waiting.get(waiter.lock);
-            List<Waiting> ofEntry = ofLock == null ? null : ofLock.get(waiter.token);
+            TreeMap<Long, List<Waiter>> ofLock = waiting.get(waiter.lock);
+            List<Waiter> ofEntry = ofLock == null ? null : ofLock.get(waiter.token);
             if (ofLock != null && ofEntry != null && ofEntry.remove(waiter) && ofEntry.isEmpty()) {
                 ofLock.remove(waiter.token);
                 if (ofLock.isEmpty()) {
@@ -181,20 +181,20 @@ final class QueueView implements RecordView {
 
     /** Removes the waiters whose entries were granted or removed, and adds their wake-ups to the list. */
     private void wake(LockId id, List<Runnable> woken) {
-        TreeMap<Long, List<Waiting>> ofLock = waiting.get(id);
+        TreeMap<Long, List<Waiter>> ofLock = waiting.get(id);
         if (ofLock == null) {
             return;
         }
-        Queue queue = queues.get(id);
+        WaitQueue queue = queues.get(id);
         // Skip entries that are newer than the view. They are missing only because they have not been applied yet.
-        NavigableMap<Long, List<Waiting>> known = ofLock.headMap(revision, true);
+        NavigableMap<Long, List<Waiter>> known = ofLock.headMap(revision, true);
         for (var each = known.entrySet().iterator(); each.hasNext(); ) {
-            Map.Entry<Long, List<Waiting>> ofEntry = each.next();
-            Turn turn;
+            Map.Entry<Long, List<Waiter>> ofEntry = each.next();
+            WaitOutcome turn;
             if (queue == null || queue.get(ofEntry.getKey()) == null) {
-                turn = Turn.GONE;
+                turn = WaitOutcome.GONE;
             } else if (queue.holds(ofEntry.getKey())) {
-                turn = Turn.HOLDS;
+                turn = WaitOutcome.HOLDS;
             } else {
                 continue;
             }
@@ -210,9 +210,9 @@ final class QueueView implements RecordView {
     void observe(LockId id, Observer observer) {
         synchronized (monitor) {
             observers.computeIfAbsent(id, absent -> new HashSet<>()).add(observer);
-            Queue queue = queues.get(id);
-            Entry holder = queue == null ? null : queue.first();
-            told.put(id, holder);
+            WaitQueue queue = queues.get(id);
+            QueueEntry holder = queue == null ? null : queue.first();
+            lastNotified.put(id, holder);
             observer.onHolder(revision, holder);
         }
     }
@@ -222,22 +222,22 @@ final class QueueView implements RecordView {
             Set<Observer> ofLock = observers.get(id);
             if (ofLock != null && ofLock.remove(observer) && ofLock.isEmpty()) {
                 observers.remove(id);
-                told.remove(id);
+                lastNotified.remove(id);
             }
         }
     }
 
-    private void tell(LockId id, List<Runnable> woken) {
+    private void notifyObservers(LockId id, List<Runnable> woken) {
         Set<Observer> ofLock = observers.get(id);
         if (ofLock == null) {
             return;
         }
-        Queue queue = queues.get(id);
-        Entry holder = queue == null ? null : queue.first();
-        if (java.util.Objects.equals(holder, told.get(id))) {
+        WaitQueue queue = queues.get(id);
+        QueueEntry holder = queue == null ? null : queue.first();
+        if (java.util.Objects.equals(holder, lastNotified.get(id))) {
             return;
         }
-        told.put(id, holder);
+        lastNotified.put(id, holder);
         long at = revision;
         for (Observer observer : ofLock) {
             woken.add(() -> observer.onHolder(at, holder));
@@ -245,19 +245,19 @@ final class QueueView implements RecordView {
     }
 
     /** Reports the number of locks, holders and waiters in the whole cluster. */
-    void measure(MetricsCollector figures) {
+    void measure(MetricsCollector metrics) {
         synchronized (monitor) {
-            figures.gauge("store_locks", "Number of locks that have a holder or a waiter.", queues.size())
+            metrics.gauge("store_locks", "Number of locks that have a holder or a waiter.", queues.size())
                     .gauge("store_lock_holders", "Number of lock holders in the cluster.", holders)
-                    .gauge("store_lock_waiters", "Number of lock waiters in the cluster.", places - holders);
+                    .gauge("store_lock_waiters", "Number of lock waiters in the cluster.", entryCount - holders);
         }
     }
 
     /** Evaluates a function on the queue of a lock, which is empty if the lock is not in use. */
-    <T> T read(LockId id, Function<Queue, T> read) {
+    <T> T read(LockId id, Function<WaitQueue, T> read) {
         synchronized (monitor) {
-            Queue queue = queues.get(id);
-            return read.apply(queue == null ? new Queue() : queue);
+            WaitQueue queue = queues.get(id);
+            return read.apply(queue == null ? new WaitQueue() : queue);
         }
     }
 
@@ -265,11 +265,11 @@ final class QueueView implements RecordView {
      * Evaluates a function on the locks of a namespace whose names follow {@code after} and start with a prefix, in
      * name order.
      */
-    <T> List<T> list(LockId after, String prefix, int limit, java.util.function.BiFunction<LockId, Queue, T> read) {
+    <T> List<T> list(LockId after, String prefix, int limit, java.util.function.BiFunction<LockId, WaitQueue, T> read) {
         synchronized (monitor) {
             List<T> found = new ArrayList<>();
             LockId from = after.name().compareTo(prefix) < 0 ? new LockId(after.namespace(), prefix) : after;
-            for (Map.Entry<LockId, Queue> entry :
+            for (Map.Entry<LockId, WaitQueue> entry :
                     queues.tailMap(from, !from.equals(after)).entrySet()) {
                 LockId id = entry.getKey();
                 if (!id.namespace().equals(after.namespace())

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class WaitingCall<R> {
     private final ServerCallStreamObserver<R> observer;
-    private final Waits waits;
+    private final WaitingCalls waits;
     private final long deadlineNanos;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final AtomicBoolean timing = new AtomicBoolean();
     private volatile @Nullable Future<?> clock;
     private volatile @Nullable Runnable cleanup;
 
-    WaitingCall(StreamObserver<R> observer, Waits waits, long waitMs) {
+    WaitingCall(StreamObserver<R> observer, WaitingCalls waits, long waitMs) {
         this.observer = (ServerCallStreamObserver<R>) observer;
         this.waits = waits;
         this.deadlineNanos = System.nanoTime() + waitMs * 1_000_000L;
@@ -56,17 +56,17 @@ abstract class WaitingCall<R> {
     abstract CompletableFuture<Optional<R>> withdraw();
 
     /** The error for a timeout. */
-    abstract RuntimeException tooLate();
+    abstract RuntimeException timeoutError();
 
     /** Whether the call has completed. Code that learns of a write after that must {@link #withdraw} it. */
-    final boolean hasEnded() {
+    final boolean isCompleted() {
         return ended.get();
     }
 
     /** Sets the action to run on completion, replacing the previous one. */
-    final void onEnd(Runnable action) {
+    final void onCompletion(Runnable action) {
         cleanup = action;
-        if (hasEnded()) {
+        if (isCompleted()) {
             action.run();
         }
     }
@@ -75,7 +75,7 @@ abstract class WaitingCall<R> {
     final void later(long delayNanos, Runnable action) {
         try {
             var unused = waits.after(delayNanos, () -> {
-                if (!hasEnded()) {
+                if (!isCompleted()) {
                     step(action);
                 }
             });
@@ -85,45 +85,45 @@ abstract class WaitingCall<R> {
     }
 
     /** Starts the timeout. */
-    final void limitTime() {
+    final void startTimeout() {
         if (!timing.compareAndSet(false, true)) {
             return;
         }
         try {
-            clock = waits.after(deadlineNanos - System.nanoTime(), () -> step(this::timeIsOver));
+            clock = waits.after(deadlineNanos - System.nanoTime(), () -> step(this::onTimeout));
         } catch (RejectedExecutionException e) {
             stop();
         }
-        if (hasEnded()) {
+        if (isCompleted()) {
             stopClock();
         }
     }
 
-    private void timeIsOver() {
+    private void onTimeout() {
         if (end()) {
-            var unused = withdraw().whenComplete((answer, failure) -> {
+            var unused = withdraw().whenComplete((response, failure) -> {
                 if (failure != null) {
                     observer.onError(GrpcErrors.toGrpc(failure));
-                } else if (answer.isPresent()) {
-                    send(answer.get());
+                } else if (response.isPresent()) {
+                    send(response.get());
                 } else {
-                    observer.onError(GrpcErrors.toGrpc(tooLate()));
+                    observer.onError(GrpcErrors.toGrpc(timeoutError()));
                 }
             });
         }
     }
 
-    private void send(R answer) {
-        observer.onNext(answer);
+    private void send(R response) {
+        observer.onNext(response);
         observer.onCompleted();
     }
 
     /** Sends the response; false if the call has already completed. */
-    final boolean answer(R answer) {
+    final boolean respond(R response) {
         if (!end()) {
             return false;
         }
-        send(answer);
+        send(response);
         return true;
     }
 
@@ -136,7 +136,7 @@ abstract class WaitingCall<R> {
 
     /** Fails the call because this member is shutting down. Its records are kept. */
     final void stop() {
-        fail(Waits.stopping());
+        fail(WaitingCalls.stopping());
     }
 
     /** Continues with the result of a future, or fails the call. */

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class CoordinationTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -52,7 +52,7 @@ class CoordinationTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+        cluster = TestCluster.start(directory, 3, Map.of());
     }
 
     @AfterAll
@@ -147,7 +147,7 @@ class CoordinationTest {
     }
 
     @Test
-    void deadPartyLeavesTheBarrierByTheEndOfItsLease() {
+    void deadPartyLeavesTheBarrierWhenItsLeaseIsGone() {
         LockCaller a = caller(0, "a");
         LockCaller b = caller(1, "b");
         Pending<EnterBarrierResponse> first = enter(a, 2);
@@ -155,7 +155,7 @@ class CoordinationTest {
         first.get();
         Pending<LeaveBarrierResponse> leaving = leave(a, 2);
 
-        b.endLease();
+        b.revokeLease();
 
         leaving.get();
         LockCaller next = caller(2, "c");
@@ -163,7 +163,7 @@ class CoordinationTest {
     }
 
     @Test
-    void barrierThatDoesNotFillInTimeLetsItsPartyGo() {
+    void partyIsWithdrawnWhenItsWaitTimesOut() {
         LockCaller a = caller(0, "a");
 
         StoreException late = Pending.of(
@@ -178,13 +178,13 @@ class CoordinationTest {
     }
 
     @Test
-    void partyWhoseLeaseEndsWhileItWaitsDoesNotPass() {
+    void partyThatLosesItsLeaseWhileWaitingDoesNotPass() {
         LockCaller a = caller(0, "a");
         Pending<EnterBarrierResponse> waiting = enter(a, 2);
 
         // The party may not have entered yet.
         TestCluster.await("the party has entered", () -> keysOf(a) == 1);
-        a.endLease();
+        a.revokeLease();
 
         assertThat(waiting.failure().code()).isEqualTo(ErrorCode.LOCK_LOST);
     }
@@ -194,7 +194,7 @@ class CoordinationTest {
     }
 
     @Test
-    void partiesThatDoNotAgreeOnTheirNumberAreToldBoth() {
+    void mismatchedPartyCountsFailWithBothNumbers() {
         LockCaller a = caller(0, "a");
         Pending<EnterBarrierResponse> waiting = enter(a, 2);
         TestCluster.await("the party has entered", () -> keysOf(a) == 1);
@@ -286,7 +286,7 @@ class CoordinationTest {
     }
 
     @Test
-    void latchThatIsNotThereIsSaidToBe() {
+    void missingLatchFailsWithNotFound() {
         assertThat(failure(() -> countDown(0, 1)).code()).isEqualTo(ErrorCode.LATCH_NOT_FOUND);
         assertThat(await(1).failure().code()).isEqualTo(ErrorCode.LATCH_NOT_FOUND);
         createLatch(1);
@@ -304,7 +304,7 @@ class CoordinationTest {
     }
 
     @Test
-    void awaitedLatchThatIsNotCountedDownInTimeSaysWhatIsMissing() {
+    void latchTimeoutReportsTheRemainingCount() {
         createLatch(2);
 
         StoreException late = Pending.of(

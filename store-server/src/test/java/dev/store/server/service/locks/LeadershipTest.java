@@ -31,7 +31,7 @@ class LeadershipTest {
     private static final Bytes VALUE = Bytes.of("here");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final AtomicInteger atWork = new AtomicInteger();
     private final AtomicReference<HeldLock> held = new AtomicReference<>();
@@ -41,7 +41,7 @@ class LeadershipTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         one = StoreClient.connect(cluster.node(0).clientEndpoint());
         two = StoreClient.connect(cluster.node(0).clientEndpoint());
     }
@@ -65,7 +65,7 @@ class LeadershipTest {
     }
 
     @Test
-    void leadershipThatIsLostOrGivenUpGoesToTheNextAndComesBack() {
+    void lostOrResignedLeadershipPassesOnAndReturns() {
         Leadership first = one.locks().lead("e", VALUE, this::work);
         TestCluster.await("the first leads", first::leads);
         try (Leadership second = two.locks().lead("e", VALUE, this::work)) {
@@ -101,7 +101,7 @@ class LeadershipTest {
     }
 
     @Test
-    void workUnderALockEndsWithTheLock() throws Exception {
+    void workIsInterruptedWhenItsLockIsLost() throws Exception {
         HeldLock lock = one.locks().lock("w").join();
         assertThat(lock.during(() -> "done")).isEqualTo("done");
 

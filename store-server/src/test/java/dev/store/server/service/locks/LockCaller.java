@@ -92,7 +92,7 @@ final class LockCaller {
                 .setToken(token);
     }
 
-    void endLease() {
+    void revokeLease() {
         node.leases().revoke(LeaseRevokeRequest.newBuilder().setLeaseId(leaseId).build());
     }
 
@@ -107,7 +107,7 @@ final class LockCaller {
     /** A call in flight. */
     static final class Pending<R> {
         private final ClientCall<?, R> call;
-        private final CompletableFuture<R> answer = new CompletableFuture<>();
+        private final CompletableFuture<R> response = new CompletableFuture<>();
 
         private Pending(ClientCall<?, R> call) {
             this.call = call;
@@ -119,12 +119,12 @@ final class LockCaller {
             ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
                 @Override
                 public void onNext(R value) {
-                    pending.answer.complete(value);
+                    pending.response.complete(value);
                 }
 
                 @Override
                 public void onError(Throwable error) {
-                    pending.answer.completeExceptionally(GrpcErrors.fromGrpc(error));
+                    pending.response.completeExceptionally(GrpcErrors.fromGrpc(error));
                 }
 
                 @Override
@@ -135,7 +135,7 @@ final class LockCaller {
 
         R get() {
             try {
-                return answer.get(60, TimeUnit.SECONDS);
+                return response.get(60, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 throw GrpcErrors.fromGrpc(e);
             } catch (InterruptedException | TimeoutException e) {
@@ -153,7 +153,7 @@ final class LockCaller {
         }
 
         boolean isDone() {
-            return answer.isDone();
+            return response.isDone();
         }
 
         void cancel() {

@@ -80,7 +80,7 @@ class LockClientTest {
     }
 
     @Test
-    void locksOfOneClientShareALeaseThatEndsWhenItIsNotUsed() {
+    void locksOfOneClientShareALeaseThatIsReleasedWhenUnused() {
         Set<Long> ofOtherTests = leaseIds();
         assertThat(store.locks()).isSameAs(locks);
         HeldLock a =
@@ -125,7 +125,7 @@ class LockClientTest {
     }
 
     @Test
-    void waitingCallSurvivesTheMemberItAskedAndKeepsItsPlace() {
+    void waitingCallSurvivesItsMemberAndKeepsItsPosition() {
         HeldLock first = locks.lock("l").join();
         List<CompletableFuture<HeldLock>> waiting = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -145,7 +145,7 @@ class LockClientTest {
     }
 
     @Test
-    void lossOfTheLeaseIsToldAndTheLockIsFree() {
+    void lossOfTheLeaseIsReportedAndReleasesTheLock() {
         HeldLock lock = locks.lock("l").join();
 
         store.leases().revoke(lock.leaseId()).join();
@@ -155,7 +155,7 @@ class LockClientTest {
     }
 
     @Test
-    void whoWaitsIsToldThatTheLeaseIsLostWhenNoMemberIsLeftToSayIt() {
+    void aWaiterDetectsLeaseLossWithoutAnyReachableMember() {
         locks.lock("l").join();
         CompletableFuture<HeldLock> waiting = locks.lock(LockSpec.exclusive("l").ttl(Duration.ofSeconds(1)));
         awaitWaiters(1);
@@ -166,7 +166,7 @@ class LockClientTest {
     }
 
     @Test
-    void lockThatIsNotGrantedInTimeIsNotThere() {
+    void timedOutLockRequestHoldsNothing() {
         locks.lock("l").join();
 
         assertThat(locks.tryLock(LockSpec.exclusive("l").atMost(Duration.ofMillis(50)))
@@ -224,7 +224,7 @@ class LockClientTest {
     }
 
     @Test
-    void sequentialPutsTellTheirKeys() {
+    void sequentialPutsReturnTheirKeys() {
         Bytes first = store.kv().put(Op.put("q/", "1").sequential()).join().key();
         Bytes second = store.kv().put(Op.put("q/", "2").sequential()).join().key();
 

@@ -39,7 +39,7 @@ class LockLeaderChangeTest {
     }
 
     @Test
-    void memberThatStopsKeepsThePlacesOfItsCallersAndAnotherServesThemThere() throws IOException {
+    void queuePositionsSurviveAMemberShutdown() throws IOException {
         Node stopping = cluster.leader();
         List<Node> others =
                 cluster.nodes().stream().filter(node -> node != stopping).toList();
@@ -106,7 +106,7 @@ class LockLeaderChangeTest {
     }
 
     @Test
-    void placeThatAStoppedMemberKeptIsGivenUpWhenTheWaitIsOver() throws IOException {
+    void positionKeptByAStoppedMemberIsReleasedOnTimeout() throws IOException {
         Node stopping = cluster.leader();
         String other = cluster.follower().clientEndpoint();
         LockCaller.at(cluster.follower(), "holder").lock(LOCK).get();

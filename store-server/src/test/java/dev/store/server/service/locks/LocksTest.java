@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class LocksTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -50,7 +50,7 @@ class LocksTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+        cluster = TestCluster.start(directory, 3, Map.of());
     }
 
     @AfterAll
@@ -103,21 +103,21 @@ class LocksTest {
     }
 
     @Test
-    void endOfTheHoldersLeasePassesTheLockOn() {
+    void revokingTheHoldersLeasePassesTheLockOn() {
         LockCaller a = caller(0, "a");
         LockCaller b = caller(1, "b");
         long old = a.lock(lock).get().getToken();
         Pending<LockResponse> next = b.lock(lock);
         awaitWaiters(1);
 
-        a.endLease();
+        a.revokeLease();
 
         assertThat(next.get().getToken()).isGreaterThan(old);
         assertThat(verify(0, old)).isFalse();
     }
 
     @Test
-    void leaseThatIsNotKeptAliveEndsByItselfAndPassesTheLockOn() {
+    void expiryOfTheHoldersLeasePassesTheLockOn() {
         LockCaller a = LockCaller.at(cluster.node(0), "a", 1_000);
         a.lock(lock).get();
 
@@ -125,14 +125,14 @@ class LocksTest {
     }
 
     @Test
-    void callWhoseLeaseEndsWhileItWaitsIsToldThatItLostItsPlace() {
+    void waiterThatLosesItsLeaseFailsWithLockLost() {
         LockCaller a = caller(0, "a");
         LockCaller b = caller(1, "b");
         a.lock(lock).get();
         Pending<LockResponse> lost = b.lock(lock);
         awaitWaiters(1);
 
-        b.endLease();
+        b.revokeLease();
 
         StoreException failure = lost.failure();
         assertThat(failure.code()).isEqualTo(ErrorCode.LOCK_LOST);
@@ -145,7 +145,7 @@ class LocksTest {
         LockCaller b = caller(1, "b");
         long old = a.lock(lock).get().getToken();
         put(0, "guarded", old);
-        a.endLease();
+        a.revokeLease();
         long present = b.lock(lock).get().getToken();
 
         StoreException refused = failure(() -> put(2, "guarded", old));
@@ -159,7 +159,7 @@ class LocksTest {
     }
 
     @Test
-    void askingAgainWithTheSameOwnerGivesTheSameTokenAndTakesNoSecondPlace() {
+    void lockRequestsOfOneOwnerAreIdempotent() {
         LockCaller a = caller(0, "a");
         long token = a.lock(lock).get().getToken();
 
@@ -170,7 +170,7 @@ class LocksTest {
     }
 
     @Test
-    void newestCallOfAnOwnerSpeaksForItsPlaceAndTheOlderOneIsSentAway() {
+    void newestCallOfAnOwnerReplacesTheOlderOne() {
         LockCaller holder = caller(0, "holder");
         long token = holder.lock(lock).get().getToken();
         LockCaller a = caller(0, "a");
@@ -188,7 +188,7 @@ class LocksTest {
     }
 
     @Test
-    void olderCallOfAnOwnerIsNeverAnsweredWithAGrant() {
+    void olderCallOfAnOwnerIsNeverGranted() {
         LockCaller holder = caller(0, "holder");
         long token = holder.lock(lock).get().getToken();
         LockCaller a = caller(0, "a");
@@ -271,7 +271,7 @@ class LocksTest {
     }
 
     @Test
-    void retriedUnlockSucceedsAgainAndHurtsNobody() {
+    void retriedUnlockSucceedsAndAffectsNoOtherHolder() {
         LockCaller a = caller(0, "a");
         long token = a.lock(lock).get().getToken();
         var once = a.unlockRequest(lock, token)
@@ -286,7 +286,7 @@ class LocksTest {
     }
 
     @Test
-    void retriedLockWithALeaseOfItsOwnIsAnsweredWithTheSameLeaseAndToken() {
+    void retriedLockWithATtlGetsTheSameLeaseAndToken() {
         LockRequest request = LockRequest.newBuilder()
                 .setName(lock)
                 .setOwner("a")
@@ -303,7 +303,7 @@ class LocksTest {
     }
 
     @Test
-    void leaseOfItsOwnIsKeptAliveWhileTheCallWaitsAndEndsWithUnlock() {
+    void implicitLeaseIsRenewedWhileWaitingAndRevokedByUnlock() {
         LockCaller a = LockCaller.at(cluster.node(0), "a", 5_000);
         a.lock(lock).get();
         // The holder's lease expires later than the waiter's would without renewal.
@@ -348,7 +348,7 @@ class LocksTest {
     }
 
     @Test
-    void descriptionShowsWhoHoldsAndWhoWaitsAndNoTokenOfThoseWhoWait() {
+    void describeListsHoldersAndWaitersButNoTokenOfAWaiter() {
         LockCaller a = caller(0, "a");
         LockResponse held = a.send(a.request(lock).setValue(ByteString.copyFromUtf8("10.0.0.1")))
                 .get();
@@ -451,7 +451,7 @@ class LocksTest {
     private void awaitAttached(LockCaller caller) {
         Node leader = cluster.leader();
         ByteString key =
-                dev.store.raft.keyspace.Scope.records("").key(LockAsk.ownerKey(lock, caller.leaseId, caller.owner));
+                dev.store.raft.keyspace.Scope.records("").key(AcquireRequest.ownerKey(lock, caller.leaseId, caller.owner));
         TestCluster.await("the newer call owns the entry", () -> {
             try (var view = leader.server()
                     .replica()

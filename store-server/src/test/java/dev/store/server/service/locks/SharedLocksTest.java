@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SharedLocksTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -38,7 +38,7 @@ class SharedLocksTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of());
+        cluster = TestCluster.start(directory, 3, Map.of());
     }
 
     @AfterAll
@@ -122,7 +122,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void nameInUseAsSomethingElseIsRefusedWithBothNamed() {
+    void conflictingModeIsRejectedWithBothModes() {
         caller(0, "a").permit(lock, 3).get();
         LockCaller b = caller(1, "b");
 
@@ -138,7 +138,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void ownerThatHoldsSharedIsRefusedToHoldAloneAsWell() {
+    void sharedLockCannotBeUpgraded() {
         LockCaller a = caller(0, "a");
         a.share(lock).get();
 

@@ -20,7 +20,7 @@ import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory lock queues against a simple reference model. */
-class QueueTest {
+class WaitQueueTest {
     private static final LockId LOCK = new LockId("default", "lock");
 
     /**
@@ -28,7 +28,7 @@ class QueueTest {
      * waiters must be woken whose entries were newly granted according to the model, or removed.
      */
     @Property(tries = 300, seed = "18", shrinking = ShrinkingMode.OFF)
-    void exactlyThoseAreWokenWhomAChangeHasServed(@ForAll long seed) {
+    void aChangeWakesExactlyTheGrantedAndRemovedWaiters(@ForAll long seed) {
         Random random = new Random(seed);
         QueueView view = new QueueView();
         view.loading();
@@ -36,7 +36,7 @@ class QueueTest {
         boolean semaphore = random.nextBoolean();
         LockQueue permits = LockQueue.semaphore(1 + random.nextInt(3));
         TreeMap<Long, LockQueue> entries = new TreeMap<>();
-        TreeMap<Long, CompletableFuture<QueueView.Turn>> waiting = new TreeMap<>();
+        TreeMap<Long, CompletableFuture<QueueView.WaitOutcome>> waiting = new TreeMap<>();
         for (long revision = 1; revision <= 60; revision++) {
             long token;
             if (entries.isEmpty() || random.nextInt(5) > 1) {
@@ -71,14 +71,14 @@ class QueueTest {
     }
 
     private static void check(
-            QueueView view, Map<Long, LockQueue> entries, Map<Long, CompletableFuture<QueueView.Turn>> waiting) {
+            QueueView view, Map<Long, LockQueue> entries, Map<Long, CompletableFuture<QueueView.WaitOutcome>> waiting) {
         List<Long> served = served(entries);
         for (var each = waiting.entrySet().iterator(); each.hasNext(); ) {
             var waiter = each.next();
             if (served.contains(waiter.getKey())) {
-                assertThat(waiter.getValue()).isCompletedWithValue(QueueView.Turn.HOLDS);
+                assertThat(waiter.getValue()).isCompletedWithValue(QueueView.WaitOutcome.HOLDS);
             } else if (!entries.containsKey(waiter.getKey())) {
-                assertThat(waiter.getValue()).isCompletedWithValue(QueueView.Turn.GONE);
+                assertThat(waiter.getValue()).isCompletedWithValue(QueueView.WaitOutcome.GONE);
             } else {
                 assertThat(waiter.getValue()).isNotDone();
                 continue;
@@ -87,15 +87,15 @@ class QueueTest {
         }
         assertThat(view.<List<Long>>read(
                         LOCK,
-                        queue -> queue.holders(100).stream().map(Entry::token).toList()))
+                        queue -> queue.holders(100).stream().map(QueueEntry::token).toList()))
                 .isEqualTo(served);
         assertThat(view.<List<Long>>read(
                         LOCK,
-                        queue -> queue.waiters(100).stream().map(Entry::token).toList()))
+                        queue -> queue.waiters(100).stream().map(QueueEntry::token).toList()))
                 .isEqualTo(entries.keySet().stream()
                         .filter(token -> !served.contains(token))
                         .toList());
-        assertThat(view.<Integer>read(LOCK, Queue::holders)).isEqualTo(served.size());
+        assertThat(view.<Integer>read(LOCK, WaitQueue::holders)).isEqualTo(served.size());
     }
 
     private static List<Long> served(Map<Long, LockQueue> entries) {
@@ -129,22 +129,22 @@ class QueueTest {
     }
 
     @Test
-    void waiterWhoGivesUpIsForgotten() {
+    void canceledWaiterIsRemoved() {
         QueueView view = new QueueView();
         view.loaded(0);
         view.apply(1, List.of(change(LockQueue.EXCLUSIVE, 1, 1, true)));
         view.apply(2, List.of(change(LockQueue.EXCLUSIVE, 2, 2, true)));
-        CompletableFuture<QueueView.Turn> waiting = view.await(LOCK, 2);
+        CompletableFuture<QueueView.WaitOutcome> waiting = view.await(LOCK, 2);
 
         waiting.cancel(false);
         view.apply(3, List.of(change(LockQueue.EXCLUSIVE, 1, 3, false)));
 
         assertThat(waiting).isCancelled();
-        assertThat(view.await(LOCK, 2)).isCompletedWithValue(QueueView.Turn.HOLDS);
+        assertThat(view.await(LOCK, 2)).isCompletedWithValue(QueueView.WaitOutcome.HOLDS);
     }
 
     @Test
-    void observerIsToldThePresentHolderAndThenEachChangeOfItOnly() {
+    void observerGetsTheCurrentHolderAndThenOnlyItsChanges() {
         QueueView view = new QueueView();
         view.loaded(0);
         List<String> told = new ArrayList<>();

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests two calls of one owner that share a queue position. */
 @Timeout(120)
-class SharedPlaceTest {
+class SharedQueuePositionTest {
     private static final String LOCK = "lock";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void callThatWaitsHasTheLockThatItsOwnerFoundByTryingBeforeItWasTold() throws IOException {
-        try (TestCluster cluster = TestCluster.startBehindForwarders(folder, 3)) {
+    void waitingCallSharesAGrantThatTheOwnersTryLockSawFirst() throws IOException {
+        try (TestCluster cluster = TestCluster.startBehindForwarders(directory, 3)) {
             Node late = cluster.follower();
             Node leader = cluster.leader();
             LockCaller holder = LockCaller.at(leader, "holder");

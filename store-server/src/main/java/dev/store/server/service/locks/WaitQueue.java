@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The holders are updated incrementally: a change costs one step for each entry that it grants.
  */
-final class Queue {
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+final class WaitQueue {
+    private final TreeMap<Long, QueueEntry> entries = new TreeMap<>();
     /** Entries with a token up to this one hold the lock. */
     private long heldUpTo;
 
@@ -20,18 +20,18 @@ final class Queue {
     private long sizeBytes;
 
     /** Adds an entry, or replaces the one with its token. */
-    void put(Entry entry) {
+    void put(QueueEntry entry) {
         load(entry);
-        serve();
+        grantWaiters();
     }
 
     void remove(long token) {
-        Entry removed = entries.remove(token);
+        QueueEntry removed = entries.remove(token);
         if (removed != null) {
             sizeBytes -= removed.sizeBytes();
             holders -= token <= heldUpTo ? 1 : 0;
         }
-        serve();
+        grantWaiters();
     }
 
     /** The estimated heap size; 0 if empty. */
@@ -40,19 +40,19 @@ final class Queue {
     }
 
     /** Adds an entry in any order; {@link #loaded} must follow. */
-    void load(Entry entry) {
-        Entry before = entries.put(entry.token(), entry);
+    void load(QueueEntry entry) {
+        QueueEntry before = entries.put(entry.token(), entry);
         sizeBytes += entry.sizeBytes() - (before == null ? 0 : before.sizeBytes());
     }
 
     void loaded() {
         heldUpTo = 0;
         holders = 0;
-        serve();
+        grantWaiters();
     }
 
-    private void serve() {
-        Map.Entry<Long, Entry> next = entries.higherEntry(heldUpTo);
+    private void grantWaiters() {
+        Map.Entry<Long, QueueEntry> next = entries.higherEntry(heldUpTo);
         while (next != null && fits(next.getValue())) {
             heldUpTo = next.getKey();
             holders++;
@@ -61,7 +61,7 @@ final class Queue {
     }
 
     /** Whether the next entry can be granted alongside the current holders. */
-    boolean fits(Entry next) {
+    boolean fits(QueueEntry next) {
         return switch (next.queue().kind()) {
             case EXCLUSIVE -> holders == 0;
             case SHARED ->
@@ -71,7 +71,7 @@ final class Queue {
     }
 
     @Nullable
-    Entry get(long token) {
+    QueueEntry get(long token) {
         return entries.get(token);
     }
 
@@ -86,7 +86,7 @@ final class Queue {
 
     /** The entry that has held the lock longest; null if there is none. */
     @Nullable
-    Entry first() {
+    QueueEntry first() {
         return entries.isEmpty() ? null : entries.firstEntry().getValue();
     }
 
@@ -103,22 +103,22 @@ final class Queue {
     }
 
     /** The first holders. */
-    List<Entry> holders(int limit) {
+    List<QueueEntry> holders(int limit) {
         return first(entries.headMap(heldUpTo, true), limit);
     }
 
     /** The first waiters. */
-    List<Entry> waiters(int limit) {
+    List<QueueEntry> waiters(int limit) {
         return first(entries.tailMap(heldUpTo, false), limit);
     }
 
-    private static List<Entry> first(Map<Long, Entry> part, int limit) {
+    private static List<QueueEntry> first(Map<Long, QueueEntry> part, int limit) {
         return new ArrayList<>(part.values().stream().limit(limit).toList());
     }
 
     /** The number of permits; 0 if the lock is not a semaphore. */
     int permits() {
-        Entry first = first();
+        QueueEntry first = first();
         return (first == null || first.queue().kind() != dev.store.raft.keyspace.LockQueue.Kind.SEMAPHORE)
                 ? 0
                 : first.queue().permits();

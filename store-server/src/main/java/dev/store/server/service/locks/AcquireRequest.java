@@ -16,7 +16,7 @@ import dev.store.raft.keyspace.RecordKind;
  * @param value the value that the holder publishes
  * @param call a random id of this call
  */
-record LockAsk(
+record AcquireRequest(
         Caller caller,
         LockId lock,
         String owner,

@@ -15,9 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the memory estimates of the views of locks and barriers. */
-class ViewMemoryOfLocksTest {
+class LockViewMemoryTest {
     private final QueueView queues = new QueueView();
-    private final GatherView gatherings = new GatherView();
+    private final BarrierView gatherings = new BarrierView();
 
     private static ByteString place(String lock, long token) {
         return RecordKey.numbered(LockQueue.EXCLUSIVE.prefix(lock), token);
@@ -33,7 +33,7 @@ class ViewMemoryOfLocksTest {
     }
 
     @Test
-    void placesAreCountedWhileTheyAreThereAndTheSameAfterALoad() {
+    void entriesAreCountedWhileTheyExistAndTheSameAfterAReload() {
         apply(queues, RecordKind.LOCK_WAITER, place("a", 1), stored("one", 1), 1);
         apply(queues, RecordKind.LOCK_WAITER, place("a", 2), stored("two", 2), 2);
         apply(queues, RecordKind.LOCK_WAITER, place("b", 3), stored("one", 3), 3);
@@ -54,7 +54,7 @@ class ViewMemoryOfLocksTest {
     }
 
     @Test
-    void onlyWhatIsNotThereYetNeedsMemory() {
+    void onlyNewRecordsNeedMemory() {
         ByteString party = RecordKey.of(RecordKind.BARRIER_PARTY, "barrier", "2", "1", "me");
         Put put = Put.newBuilder().setKey(party).build();
         assertThat(gatherings.needsMemory("default", RecordKind.BARRIER_PARTY, put))

@@ -21,7 +21,7 @@ import dev.store.server.core.records.RecordCreator;
  * @param revision the revision of its last change
  * @param maker the caller that created it
  */
-record Entry(
+record QueueEntry(
         long token,
         LockQueue queue,
         String owner,
@@ -37,14 +37,14 @@ record Entry(
     }
 
     /** Reads the record of an entry. */
-    static Entry of(ByteString key, KeyRecord stored) {
+    static QueueEntry of(ByteString key, KeyRecord stored) {
         LockWaiterRecord waiter;
         try {
             waiter = LockWaiterRecord.parseFrom(stored.value());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a lock record cannot be parsed", e);
         }
-        return new Entry(
+        return new QueueEntry(
                 RecordKey.number(key),
                 LockQueue.of(RecordKey.parts(key, 2).get(1)),
                 waiter.getOwner(),

@@ -10,12 +10,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Tracks and limits this member's waiting calls, and schedules their timeouts. */
-final class Waits {
+final class WaitingCalls {
     private final ScheduledExecutorService timer;
-    private final Set<WaitingCall<?>> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<WaitingCall<?>> inFlight = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    Waits(ScheduledExecutorService timer) {
+    WaitingCalls(ScheduledExecutorService timer) {
         this.timer = timer;
     }
 
@@ -24,19 +24,19 @@ final class Waits {
         if (stopped) {
             throw stopping();
         }
-        if (underWay.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
+        if (inFlight.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
                     "waiting calls: " + Limits.LOCK_WAITS_PER_MEMBER + " (expected: fewer on one member)");
         }
-        underWay.add(call);
+        inFlight.add(call);
         if (stopped) {
             call.stop();
         }
     }
 
     void ended(WaitingCall<?> call) {
-        underWay.remove(call);
+        inFlight.remove(call);
     }
 
     /** Schedules an action after a delay. */
@@ -50,12 +50,12 @@ final class Waits {
      */
     void stop() {
         stopped = true;
-        endAll(stopping());
+        failAll(stopping());
     }
 
     /** Fails all current calls, and keeps their entries. */
-    void endAll(StoreException cause) {
-        underWay.forEach(call -> call.fail(cause));
+    void failAll(StoreException cause) {
+        inFlight.forEach(call -> call.fail(cause));
     }
 
     static StoreException stopping() {

@@ -38,11 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
  * lease stays alive and lease expiry cannot hide a leaked entry.
  */
 @Timeout(120)
-class GivenUpPlaceTest {
+class AbandonedWaitTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestCluster cluster;
     private static Forwarder door;
@@ -51,7 +51,7 @@ class GivenUpPlaceTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         String direct = cluster.node(0).clientEndpoint();
         door = Forwarder.to(Integer.parseInt(direct.substring(direct.lastIndexOf(':') + 1)));
         other = StoreClient.connect(direct);
@@ -91,7 +91,7 @@ class GivenUpPlaceTest {
     }
 
     @Test
-    void waitThatIsEndedInAnyWayLeavesTheQueue(TestInfo test) {
+    void anyAbortedWaitLeavesTheQueue(TestInfo test) {
         String name = name(test);
         HeldLock held = other.locks().lock(name).join();
         LockClient locks = keeping(mine);
@@ -134,7 +134,7 @@ class GivenUpPlaceTest {
     }
 
     @Test
-    void waitIsOverInTimeAlsoAtAMemberThatHangs(TestInfo test) {
+    void waitTimesOutEvenIfItsMemberHangs(TestInfo test) {
         String name = name(test);
         HeldLock held = other.locks().lock(name).join();
         CompletableFuture<?> waits =
@@ -185,7 +185,7 @@ class GivenUpPlaceTest {
     }
 
     @Test
-    void lockThatCannotBeGivenBackIsGivenBackLater(TestInfo test) {
+    void failedUnlockIsRetriedLater(TestInfo test) {
         String name = name(test);
         try (StoreClient alone = StoreClient.builder()
                 .endpoints(door.endpoint())
@@ -249,7 +249,7 @@ class GivenUpPlaceTest {
     }
 
     @Test
-    void tryingOnceTakesNoPlaceFromTheSameOwnersCallThatWaits(TestInfo test) {
+    void tryLockDoesNotDisplaceTheOwnersWaitingCall(TestInfo test) {
         HeldLock held = other.locks().lock(name(test)).join();
         LockClient locks = keeping(mine);
         LockSpec spec = LockSpec.exclusive(name(test)).owner("worker");
@@ -286,7 +286,7 @@ class GivenUpPlaceTest {
 
     @Test
     @ExtendWith(Seeds.class)
-    void partyWhoseTimeEndsAsTheLastOneComesIsEitherInOrOut(TestInfo test) {
+    void timeoutThatRacesTheLastPartyIsAtomic(TestInfo test) {
         Random random = new Random(Seeds.orElse(11));
         int passed = 0;
         long limitMs = 30;

@@ -24,11 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of a lock holder: unlock, renew and proclaim. */
-final class HoldCalls {
-    private final LockParts parts;
+final class LockHolderCalls {
+    private final LockContext parts;
     private final LockReads reads;
 
-    HoldCalls(LockParts parts, LockReads reads) {
+    LockHolderCalls(LockContext parts, LockReads reads) {
         this.parts = parts;
         this.reads = reads;
     }
@@ -37,7 +37,7 @@ final class HoldCalls {
         LockId id = LockRequests.id(caller, request.getName());
         String owner = LockRequests.owner(request.getOwner());
         Requests.leaseId(request.getLeaseId());
-        ByteString ownerKey = LockAsk.ownerKey(id.name(), request.getLeaseId(), owner);
+        ByteString ownerKey = AcquireRequest.ownerKey(id.name(), request.getLeaseId(), owner);
         if (request.getToken() != 0) {
             return unlock(caller, id, ownerKey, LockRequests.token(request.getToken()));
         }
@@ -46,7 +46,7 @@ final class HoldCalls {
                         caller,
                         id,
                         ownerKey,
-                        token.orElseThrow(() -> LockErrors.noPlace(id.name(), owner, request.getLeaseId()))));
+                        token.orElseThrow(() -> LockErrors.notInQueue(id.name(), owner, request.getLeaseId()))));
     }
 
     private CompletableFuture<UnlockResponse> unlock(Caller caller, LockId id, ByteString ownerKey, long token) {
@@ -58,20 +58,20 @@ final class HoldCalls {
                 .thenApply(result -> {
                     TxnResult txn = result.getTxn();
                     if (!txn.getSucceeded()) {
-                        throw Heads.of(txn, 0).notHeld(id.name(), token);
+                        throw QueueHeads.of(txn, 0).notHeld(id.name(), token);
                     }
-                    endOwnLease(caller, txn);
+                    revokeOwnLease(caller, txn);
                     return UnlockResponse.newBuilder()
                             .setHeader(parts.headers().at(result.getRevision()))
                             .build();
                 });
     }
 
-    private void endOwnLease(Caller caller, TxnResult unlocked) {
+    private void revokeOwnLease(Caller caller, TxnResult unlocked) {
         for (KeyValue owner : unlocked.getResults(0).getDelete().getPreviousList()) {
             if (LockOps.owner(owner.getValue()).getOwnLease()) {
                 // Nothing is attached to the lease any more. If the revocation fails, the lease expires.
-                var unused = LockCall.endLease(parts, caller, owner.getLeaseId());
+                var unused = LockCall.revokeLease(parts, caller, owner.getLeaseId());
             }
         }
     }

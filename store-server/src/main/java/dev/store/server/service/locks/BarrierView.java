@@ -21,22 +21,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The in-memory view of barriers and latches. It wakes the calls that wait for their state to change. */
-final class GatherView implements RecordView {
+final class BarrierView implements RecordView {
     private final Object monitor = new Object();
-    private Map<LockId, Gathering> gatherings = new HashMap<>();
-    private Map<LockId, Gathering> loading = new HashMap<>();
-    private final Map<LockId, Set<Waiting<?>>> waiting = new HashMap<>();
+    private Map<LockId, BarrierState> states = new HashMap<>();
+    private Map<LockId, BarrierState> loading = new HashMap<>();
+    private final Map<LockId, Set<Waiter<?>>> waiting = new HashMap<>();
     private final ViewMemory memory = ViewMemory.part("barriers and latches", 32);
     private long heldBytes;
     /** The revision of the last applied change to a barrier or latch; -1 before the first load. */
     private long revision = -1;
 
     /** A call that waits until a function of the state returns a non-null result. */
-    private record Waiting<T>(long revision, Function<Gathering, @Nullable T> question, CompletableFuture<T> answered) {
+    private record Waiter<T>(long revision, Function<BarrierState, @Nullable T> condition, CompletableFuture<T> result) {
         @Nullable
-        Runnable answer(Gathering state) {
-            T answer = question.apply(state);
-            return answer == null ? null : () -> answered.complete(answer);
+        Runnable evaluate(BarrierState state) {
+            T response = condition.apply(state);
+            return response == null ? null : () -> result.complete(response);
         }
     }
 
@@ -53,9 +53,9 @@ final class GatherView implements RecordView {
     @Override
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
         synchronized (monitor) {
-            Gathering gathering = gatherings.get(id(namespace, put.getKey()));
-            return gathering == null
-                    || (kind == RecordKind.BARRIER_PARTY && !gathering.parties.containsKey(put.getKey()));
+            BarrierState barrier = states.get(id(namespace, put.getKey()));
+            return barrier == null
+                    || (kind == RecordKind.BARRIER_PARTY && !barrier.parties.containsKey(put.getKey()));
         }
     }
 
@@ -66,19 +66,19 @@ final class GatherView implements RecordView {
 
     @Override
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
-        change(loading.computeIfAbsent(id(namespace, key), id -> new Gathering()), kind, key, present);
+        change(loading.computeIfAbsent(id(namespace, key), id -> new BarrierState()), kind, key, present);
     }
 
     @Override
     public void loaded(long atRevision) {
         List<Runnable> woken = new ArrayList<>();
         synchronized (monitor) {
-            gatherings = loading;
-            gatherings.values().forEach(gathering -> gathering.revision = atRevision);
+            states = loading;
+            states.values().forEach(barrier -> barrier.revision = atRevision);
             loading = new HashMap<>();
             revision = atRevision;
             heldBytes =
-                    gatherings.values().stream().mapToLong(Gathering::sizeBytes).sum();
+                    states.values().stream().mapToLong(BarrierState::sizeBytes).sum();
             memory.setHeldBytes(heldBytes);
             new ArrayList<>(waiting.keySet()).forEach(id -> wake(id, woken));
         }
@@ -92,18 +92,18 @@ final class GatherView implements RecordView {
             Set<LockId> touched = new LinkedHashSet<>();
             for (RecordChange change : changes) {
                 LockId id = id(change.namespace(), change.key());
-                Gathering gathering = gatherings.computeIfAbsent(id, absent -> new Gathering());
-                heldBytes -= gathering.sizeBytes();
-                change(gathering, change.kind(), change.key(), change.current());
-                heldBytes += gathering.sizeBytes();
-                gathering.revision = atRevision;
+                BarrierState barrier = states.computeIfAbsent(id, absent -> new BarrierState());
+                heldBytes -= barrier.sizeBytes();
+                change(barrier, change.kind(), change.key(), change.current());
+                heldBytes += barrier.sizeBytes();
+                barrier.revision = atRevision;
                 touched.add(id);
             }
             memory.setHeldBytes(heldBytes);
             revision = atRevision;
             for (LockId id : touched) {
                 wake(id, woken);
-                gatherings.computeIfPresent(id, (same, gathering) -> gathering.isEmpty() ? null : gathering);
+                states.computeIfPresent(id, (same, barrier) -> barrier.isEmpty() ? null : barrier);
             }
         }
         woken.forEach(Runnable::run);
@@ -113,17 +113,17 @@ final class GatherView implements RecordView {
         return new LockId(namespace, RecordKey.parts(key, 1).get(0));
     }
 
-    private static void change(Gathering gathering, RecordKind kind, ByteString key, @Nullable KeyRecord current) {
+    private static void change(BarrierState barrier, RecordKind kind, ByteString key, @Nullable KeyRecord current) {
         if (kind == RecordKind.BARRIER_PARTY) {
             if (current == null) {
-                gathering.parties.remove(key);
+                barrier.parties.remove(key);
             } else {
-                gathering.parties.put(key, current.modRevision());
+                barrier.parties.put(key, current.modRevision());
             }
         } else if (BarrierCommands.isLatch(key)) {
-            gathering.latch = current == null ? null : parse(current.value()).getLatch();
+            barrier.latch = current == null ? null : parse(current.value()).getLatch();
         } else {
-            gathering.openSince = current == null ? 0 : current.createRevision();
+            barrier.openSince = current == null ? 0 : current.createRevision();
         }
     }
 
@@ -139,38 +139,38 @@ final class GatherView implements RecordView {
      * Evaluates a function on each state from a revision on, and completes with its first non-null result. Cancel the
      * future to stop waiting. The function must not retain the state, which is mutable.
      */
-    <T> CompletableFuture<T> await(LockId id, long from, Function<Gathering, @Nullable T> question) {
-        CompletableFuture<T> answered = new CompletableFuture<>();
-        Waiting<T> waiter = new Waiting<>(from, question, answered);
+    <T> CompletableFuture<T> await(LockId id, long from, Function<BarrierState, @Nullable T> condition) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Waiter<T> waiter = new Waiter<>(from, condition, result);
         List<Runnable> woken = new ArrayList<>();
         synchronized (monitor) {
             waiting.computeIfAbsent(id, absent -> new LinkedHashSet<>()).add(waiter);
             wake(id, woken);
         }
         woken.forEach(Runnable::run);
-        var unused = answered.whenComplete((done, failure) -> {
+        var unused = result.whenComplete((done, failure) -> {
             if (failure != null) {
-                forget(id, waiter);
+                removeWaiter(id, waiter);
             }
         });
-        return answered;
+        return result;
     }
 
     /** Evaluates a function on the current state. */
-    <T> T read(LockId id, Function<Gathering, T> question) {
+    <T> T read(LockId id, Function<BarrierState, T> condition) {
         synchronized (monitor) {
-            return question.apply(present(id));
+            return condition.apply(present(id));
         }
     }
 
-    private Gathering present(LockId id) {
-        Gathering gathering = gatherings.get(id);
-        return gathering == null ? new Gathering() : gathering;
+    private BarrierState present(LockId id) {
+        BarrierState barrier = states.get(id);
+        return barrier == null ? new BarrierState() : barrier;
     }
 
-    private void forget(LockId id, Waiting<?> waiter) {
+    private void removeWaiter(LockId id, Waiter<?> waiter) {
         synchronized (monitor) {
-            Set<Waiting<?>> ofName = waiting.get(id);
+            Set<Waiter<?>> ofName = waiting.get(id);
             if (ofName != null && ofName.remove(waiter) && ofName.isEmpty()) {
                 waiting.remove(id);
             }
@@ -178,17 +178,17 @@ final class GatherView implements RecordView {
     }
 
     private void wake(LockId id, List<Runnable> woken) {
-        Set<Waiting<?>> ofName = waiting.get(id);
+        Set<Waiter<?>> ofName = waiting.get(id);
         if (ofName == null) {
             return;
         }
-        Gathering state = present(id);
+        BarrierState state = present(id);
         ofName.removeIf(waiter -> {
-            Runnable answer = waiter.revision > revision ? null : waiter.answer(state);
-            if (answer != null) {
-                woken.add(answer);
+            Runnable response = waiter.revision > revision ? null : waiter.evaluate(state);
+            if (response != null) {
+                woken.add(response);
             }
-            return answer != null;
+            return response != null;
         });
         if (ofName.isEmpty()) {
             waiting.remove(id);

@@ -13,14 +13,14 @@ import dev.store.server.core.records.Records;
  * @param leases renews a lease after checking the caller's permission
  * @param headers builds response headers
  * @param queues the view of lock queues
- * @param gatherings the view of barriers and latches
+ * @param barriers the view of barriers and latches
  * @param waits the waiting calls
  */
-record LockParts(
+record LockContext(
         Records records,
         Replica replica,
         LeaseAuthorizer leases,
         ResponseHeaders headers,
         QueueView queues,
-        GatherView gatherings,
-        Waits waits) {}
+        BarrierView barriers,
+        WaitingCalls waits) {}

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state of the barrier and the latch with a given name. */
-final class Gathering {
+final class BarrierState {
     /** The revision of the last applied change. */
     long revision;
     /** Revision at which the barrier opened; 0 while it is closed. */

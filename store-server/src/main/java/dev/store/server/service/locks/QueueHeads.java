@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param shared the first shared entry
  * @param permit the first semaphore entry
  */
-record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<KeyValue> permit) {
+record QueueHeads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<KeyValue> permit) {
     /** The reads, in the order in which {@link #of} expects their results. */
     static List<TxnOp> reads(String name) {
         return List.of(
@@ -30,9 +30,9 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
     }
 
     /** Extracts the heads from the results of {@link #reads}, which start at the given index. */
-    static Heads of(TxnResult result, int place) {
-        return new Heads(
-                LockOps.found(result, place), LockOps.found(result, place + 1), LockOps.found(result, place + 2));
+    static QueueHeads of(TxnResult result, int index) {
+        return new QueueHeads(
+                LockOps.found(result, index), LockOps.found(result, index + 1), LockOps.found(result, index + 2));
     }
 
     /** The entry that has held the lock longest. */
@@ -45,7 +45,7 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
 
     /** The lock's current mode, if it conflicts with the requested one. */
     Optional<LockQueue> conflict(LockQueue wanted) {
-        Optional<LockQueue> present = holder().map(Heads::queue);
+        Optional<LockQueue> present = holder().map(QueueHeads::queue);
         return present.filter(
                         queue -> wanted.kind() == LockQueue.Kind.SEMAPHORE || queue.kind() == LockQueue.Kind.SEMAPHORE)
                 .filter(queue -> !queue.equals(wanted));
@@ -77,7 +77,7 @@ record Heads(Optional<KeyValue> exclusive, Optional<KeyValue> shared, Optional<K
                 null);
     }
 
-    StoreException notInTime(String name, long waitMs) {
+    StoreException timeout(String name, long waitMs) {
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "lock \"" + name + "\" was not granted within " + waitMs + " ms (" + heldBy() + ")",
