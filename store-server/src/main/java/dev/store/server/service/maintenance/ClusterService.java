@@ -30,10 +30,10 @@ import java.util.concurrent.CompletableFuture;
 /** The {@code store.v1.Cluster} service: lists, adds, promotes and removes members, and transfers leadership. */
 public final class ClusterService implements BindableService {
     private final Replica replica;
-    private final MemberSurvey survey;
+    private final MemberStatusCollector survey;
     private final ResponseHeaders headers;
 
-    public ClusterService(Replica replica, MemberSurvey survey, ResponseHeaders headers) {
+    public ClusterService(Replica replica, MemberStatusCollector survey, ResponseHeaders headers) {
         this.replica = replica;
         this.survey = survey;
         this.headers = headers;

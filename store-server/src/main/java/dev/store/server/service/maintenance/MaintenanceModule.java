@@ -8,7 +8,7 @@ import dev.store.server.core.module.ServerModule;
 public final class MaintenanceModule implements ServerModule {
     @Override
     public void open(ServerContext core, Ports ports) {
-        MemberSurvey survey = new MemberSurvey(core.replica(), core.members(), core.statusReporter());
+        MemberStatusCollector survey = new MemberStatusCollector(core.replica(), core.members(), core.statusReporter());
         ports.grpc()
                 .add(new ClusterService(core.replica(), survey, core.headers()))
                 .add(new MaintenanceService(

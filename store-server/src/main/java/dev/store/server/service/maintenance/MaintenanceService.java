@@ -35,15 +35,15 @@ public final class MaintenanceService implements BindableService {
     private final Replica replica;
     private final Reads reads;
     private final ResponseHeaders headers;
-    private final NodeStatusReporter figures;
+    private final NodeStatusReporter metrics;
     private final SnapshotStreams snapshots;
 
     public MaintenanceService(
-            Replica replica, Reads reads, ResponseHeaders headers, NodeStatusReporter figures, SnapshotStreams snapshots) {
+            Replica replica, Reads reads, ResponseHeaders headers, NodeStatusReporter metrics, SnapshotStreams snapshots) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
-        this.figures = figures;
+        this.metrics = metrics;
         this.snapshots = snapshots;
     }
 
@@ -64,7 +64,7 @@ public final class MaintenanceService implements BindableService {
     }
 
     private CompletableFuture<StatusResponse> status(Caller caller, StatusRequest request) {
-        return replica.localCalls().status().thenApply(figures::complete);
+        return replica.localCalls().status().thenApply(metrics::complete);
     }
 
     private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {

@@ -16,15 +16,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Collects the status of all members in parallel. */
-public final class MemberSurvey {
+public final class MemberStatusCollector {
     private final Replica replica;
     private final MemberClients others;
-    private final NodeStatusReporter figures;
+    private final NodeStatusReporter metrics;
 
-    public MemberSurvey(Replica replica, MemberClients others, NodeStatusReporter figures) {
+    public MemberStatusCollector(Replica replica, MemberClients others, NodeStatusReporter metrics) {
         this.replica = replica;
         this.others = others;
-        this.figures = figures;
+        this.metrics = metrics;
     }
 
     /** The members, sorted by name. An unresponsive member is listed as unreachable, with the reason. */
@@ -33,30 +33,30 @@ public final class MemberSurvey {
         return ClusterSurvey.<StatusResponse>all(
                         info,
                         member -> member.name().equals(info.name())
-                                ? replica.localCalls().status().thenApply(figures::complete)
+                                ? replica.localCalls().status().thenApply(metrics::complete)
                                 : others.at(member.clientEndpoint()).status())
                 .thenApply(results ->
-                        sideBySide(info, results.stream().map(Answer::of).toList()));
+                        toMembers(info, results.stream().map(MemberStatus::of).toList()));
     }
 
-    private static List<Member> sideBySide(ReplicaInfo info, List<Answer> answers) {
+    private static List<Member> toMembers(ReplicaInfo info, List<MemberStatus> statuses) {
         long committed = info.committedIndex();
-        for (Answer answer : answers) {
-            committed = Math.max(committed, answer.status.getLog().getCommittedIndex());
+        for (MemberStatus reported : statuses) {
+            committed = Math.max(committed, reported.status.getLog().getCommittedIndex());
         }
         List<Member> members = new ArrayList<>();
-        for (Answer answer : answers) {
-            boolean beingReplaced = answers.stream()
-                    .anyMatch(any -> any.status.getMembersBeingReplacedList().contains(answer.address.name()));
-            members.add(answer.member(committed, beingReplaced));
+        for (MemberStatus reported : statuses) {
+            boolean beingReplaced = statuses.stream()
+                    .anyMatch(any -> any.status.getMembersBeingReplacedList().contains(reported.address.name()));
+            members.add(reported.member(committed, beingReplaced));
         }
         return members;
     }
 
-    private record Answer(MemberAddress address, StatusResponse status, String error) {
-        static Answer of(ClusterSurvey.Result<StatusResponse> result) {
+    private record MemberStatus(MemberAddress address, StatusResponse status, String error) {
+        static MemberStatus of(ClusterSurvey.Result<StatusResponse> result) {
             Throwable failure = result.failure();
-            return new Answer(
+            return new MemberStatus(
                     result.member(),
                     Objects.requireNonNullElse(result.response(), StatusResponse.getDefaultInstance()),
                     failure == null
