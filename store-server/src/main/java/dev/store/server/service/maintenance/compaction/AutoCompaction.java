@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
  * compact at the same revision.
  *
  * <p>Compaction is irreversible, so a wall clock that is ahead must not age the history: it is trusted only as far as
- * {@link CreditedTime} confirms it. A clock that was once ahead must not block compaction until real time catches up
- * either, so a revision that {@link Sightings} saw long enough ago also counts as old.
+ * {@link TrustedClock} confirms it. A clock that was once ahead must not block compaction until real time catches up
+ * either, so a revision that {@link RevisionTimeline} saw long enough ago also counts as old.
  */
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
     /** The tolerated clock skew between members. A larger difference means that one clock is wrong. */
-    private static final Duration AHEAD = Duration.ofMinutes(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
     private static final KeyRange EVERYTHING =
             new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
@@ -39,11 +39,11 @@ public final class AutoCompaction {
     private final LongSupplier nanoTime;
     private final LongSupplier wallTimeMs;
     private final RetentionPlan plan;
-    private final Sightings sightings;
-    private final CreditedTime credited = new CreditedTime();
+    private final RevisionTimeline timeline;
+    private final TrustedClock credited = new TrustedClock();
     private volatile long proposed;
     /** Whether a future timestamp has been logged. Used only by the job's thread. */
-    private boolean aheadTold;
+    private boolean futureTimestampLogged;
 
     /**
      * Creates the job; {@link #run} executes it.
@@ -56,7 +56,7 @@ public final class AutoCompaction {
         this.nanoTime = nanoTime;
         this.wallTimeMs = wallTimeMs;
         this.plan = new RetentionPlan(settings.keepTime(), settings.keepRevisions());
-        this.sightings = new Sightings(settings.keepTime());
+        this.timeline = new RevisionTimeline(settings.keepTime());
     }
 
     /** Runs one check. One thread calls it at the configured interval. */
@@ -69,9 +69,9 @@ public final class AutoCompaction {
             History history = replica.history();
             long nanos = nanoTime.getAsLong();
             long newestMs = newestMs(history);
-            long seenOld = sightings.look(history.currentRevision(), nanos);
-            long creditedMs = credited.look(newestMs, leads, nanos);
-            tellIfAhead(info, newestMs);
+            long seenOld = timeline.observe(history.currentRevision(), nanos);
+            long creditedMs = credited.advance(newestMs, leads, nanos);
+            warnIfAhead(info, newestMs);
             if (!leads) {
                 return;
             }
@@ -94,10 +94,10 @@ public final class AutoCompaction {
     }
 
     /** Warns about a future timestamp. Only members with a correct clock can notice it. */
-    private void tellIfAhead(ReplicaInfo info, long newestMs) {
+    private void warnIfAhead(ReplicaInfo info, long newestMs) {
         long aheadMs = newestMs - wallTimeMs.getAsLong();
-        boolean ahead = aheadMs > AHEAD.toMillis();
-        if (ahead && !aheadTold) {
+        boolean ahead = aheadMs > MAX_CLOCK_SKEW.toMillis();
+        if (ahead && !futureTimestampLogged) {
             LOG.warn(
                     "the newest revision has a timestamp in the future: member={} revision={} ahead={}s;"
                             + " the clock of this member or of a current or former leader is wrong (timestamps do"
@@ -106,7 +106,7 @@ public final class AutoCompaction {
                     info.revision(),
                     TimeUnit.MILLISECONDS.toSeconds(aheadMs));
         }
-        aheadTold = ahead;
+        futureTimestampLogged = ahead;
     }
 
     private void propose(ReplicaInfo info, long target) {

@@ -22,7 +22,7 @@ class AutoCompactionTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ScriptedReplica replica = new ScriptedReplica();
     private StampedKeyspace keyspace;
@@ -31,7 +31,7 @@ class AutoCompactionTest {
 
     @BeforeEach
     void open() {
-        keyspace = new StampedKeyspace(folder.resolve("db"));
+        keyspace = new StampedKeyspace(directory.resolve("db"));
         replica.setHistory(keyspace.history());
     }
 
@@ -53,7 +53,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void ageGoesOnThroughARestart() {
+    void ageSurvivesARestart() {
         long old = keyspace.putAt(wallMs - 5 * HOUR);
         keyspace.putAt(wallMs - HOUR / 2);
         keyspace.restart();
@@ -97,7 +97,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void aWallClockThatIsPutRightBackwardsMakesNothingOld() {
+    void aWallClockThatIsCorrectedBackwardsMakesNothingOld() {
         wallMs += 24 * HOUR;
         AutoCompaction job = started();
         wallMs -= 24 * HOUR;
@@ -109,7 +109,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void aProcessThatStartsWithAClockAheadForgetsNothingBeforeItsTime() {
+    void aProcessThatStartsWithAClockAheadCompactsNothingEarly() {
         long young = keyspace.putAt(wallMs - HOUR / 2);
         wallMs += 30 * 24 * HOUR;
         AutoCompaction job = started();
@@ -126,7 +126,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void aMemberThatWasAddedGoesOnByTheTimesOfOthers() {
+    void aNewMemberUsesTheTimestampsOfOthers() {
         replica.setRole(MemberRole.MEMBER_ROLE_FOLLOWER);
         AutoCompaction job = started();
         job.run();

@@ -15,13 +15,13 @@ class RetentionPlanTest {
     private static final long START = 100 * HOUR;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private StampedKeyspace keyspace;
 
     @BeforeEach
     void open() {
-        keyspace = new StampedKeyspace(folder.resolve("db"));
+        keyspace = new StampedKeyspace(directory.resolve("db"));
     }
 
     @AfterEach
@@ -30,7 +30,7 @@ class RetentionPlanTest {
     }
 
     @Test
-    void nothingIsForgottenWhereNothingIsConfigured() {
+    void nothingIsCompactedWithoutLimits() {
         keyspace.putAt(START);
 
         assertThat(new RetentionPlan(Duration.ZERO, 0).target(keyspace.history(), START + 100 * HOUR, 0))
@@ -38,7 +38,7 @@ class RetentionPlanTest {
     }
 
     @Test
-    void aRevisionIsForgottenOnceItHasBeenCurrentForTheKeptTime() {
+    void historyIsCompactedAfterTheRetentionPeriod() {
         RetentionPlan plan = new RetentionPlan(Duration.ofHours(1), 0);
         long first = keyspace.putAt(START);
         long second = keyspace.putAt(START + HOUR / 2);
@@ -52,7 +52,7 @@ class RetentionPlanTest {
     }
 
     @Test
-    void whatIsForgottenAlreadyIsNotForgottenAgain() {
+    void compactedHistoryIsNotCompactedAgain() {
         RetentionPlan plan = new RetentionPlan(Duration.ofHours(1), 0);
         keyspace.putAt(START);
         long second = keyspace.putAt(START);
@@ -65,7 +65,7 @@ class RetentionPlanTest {
     }
 
     @Test
-    void everythingPastTheKeptRevisionsIsForgotten() {
+    void historyBeyondTheKeptRevisionsIsCompacted() {
         RetentionPlan plan = new RetentionPlan(Duration.ZERO, 100);
         long last = 0;
         while (last < 100) {
@@ -78,7 +78,7 @@ class RetentionPlanTest {
     }
 
     @Test
-    void ofTimeAndCountTheOneThatForgetsMoreDecides() {
+    void theLimitThatCompactsMoreWins() {
         RetentionPlan plan = new RetentionPlan(Duration.ofHours(1), 100);
         long last = 0;
         while (last < 150) {

@@ -18,12 +18,12 @@ import java.util.List;
 
 /** A real on-disk keyspace whose revisions get timestamps that the test chooses. */
 final class StampedKeyspace implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private StoredKeyspace keyspace;
 
-    StampedKeyspace(Path folder) {
-        this.folder = folder;
-        this.keyspace = open(folder);
+    StampedKeyspace(Path directory) {
+        this.directory = directory;
+        this.keyspace = open(directory);
     }
 
     /** Creates one revision, and returns its number. */
@@ -48,7 +48,7 @@ final class StampedKeyspace implements AutoCloseable {
     /** Closes and reopens the keyspace, as a process restart does. */
     void restart() {
         keyspace.close();
-        keyspace = open(folder);
+        keyspace = open(directory);
     }
 
     History history() {
@@ -69,7 +69,7 @@ final class StampedKeyspace implements AutoCloseable {
                         .build());
     }
 
-    private static StoredKeyspace open(Path folder) {
+    private static StoredKeyspace open(Path directory) {
         AppliedListener nobody = new AppliedListener() {
             @Override
             public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {}
@@ -78,7 +78,7 @@ final class StampedKeyspace implements AutoCloseable {
             public void onSnapshotInstalled(long currentRevision, long compactRevision) {}
         };
         return StoredKeyspace.open(
-                RocksStore.open(folder, StorageOptions.DEFAULT, problem -> {
+                RocksStore.open(directory, StorageOptions.DEFAULT, problem -> {
                     throw new AssertionError(problem);
                 }),
                 new StoredKeyspace.Observers(nobody, LeaseObserver.NONE, Runnable::run, failure -> {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A clock without a battery may start years ahead, and trusting it would compact all history at once. Ignoring time
  * that no member observed only keeps some history longer.
  */
-final class CreditedTime {
+final class TrustedClock {
     private long creditedMs;
     private long atNanos;
     private boolean begun;
@@ -22,7 +22,7 @@ final class CreditedTime {
      * @param nanos monotonic time
      * @return milliseconds since the epoch
      */
-    long look(long newestMs, boolean ownStamps, long nanos) {
+    long advance(long newestMs, boolean ownStamps, long nanos) {
         if (begun) {
             long passedMs = TimeUnit.NANOSECONDS.toMillis(nanos - atNanos);
             creditedMs += passedMs;

@@ -9,20 +9,20 @@ import java.util.ArrayDeque;
  * <p>Revision timestamps never decrease. After a leader whose clock was a month ahead, all revisions of the next month
  * have the same timestamp and would never age. These observations are not affected by clock jumps.
  */
-final class Sightings {
+final class RevisionTimeline {
     /** The number of samples per retention period. The result lags by at most one sample interval. */
-    private static final int PARTS = 64;
+    private static final int SAMPLES = 64;
 
     private final long ageNanos;
-    private final ArrayDeque<Sighting> seen = new ArrayDeque<>();
+    private final ArrayDeque<Sample> seen = new ArrayDeque<>();
     private long old;
 
-    private record Sighting(long revision, long atNanos) {}
+    private record Sample(long revision, long atNanos) {}
 
     /**
      * @param age the retention period
      */
-    Sightings(Duration age) {
+    RevisionTimeline(Duration age) {
         this.ageNanos = age.toNanos();
     }
 
@@ -31,9 +31,9 @@ final class Sightings {
      *
      * @return the newest revision known to have been current at least one retention period ago; 0 if there is none
      */
-    long look(long revision, long nowNanos) {
-        if (seen.isEmpty() || nowNanos - seen.getLast().atNanos >= ageNanos / PARTS) {
-            seen.addLast(new Sighting(revision, nowNanos));
+    long observe(long revision, long nowNanos) {
+        if (seen.isEmpty() || nowNanos - seen.getLast().atNanos >= ageNanos / SAMPLES) {
+            seen.addLast(new Sample(revision, nowNanos));
         }
         while (!seen.isEmpty() && nowNanos - seen.getFirst().atNanos >= ageNanos) {
             old = seen.removeFirst().revision;
