@@ -48,14 +48,14 @@ final class QuotaService implements BindableService {
     private static final List<AccessAction> ACTIONS = List.of(
             AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_MANAGE);
 
-    private final Authorizer gate;
+    private final Authorizer authorizer;
     private final Records records;
     private final BulkReads reads;
     private final ResponseHeaders headers;
     private final UsageReport uses;
 
     QuotaService(ServerContext core) {
-        gate = core.authorizer();
+        authorizer = core.authorizer();
         records = core.records();
         reads = new BulkReads(core.reads());
         headers = core.headers();
@@ -99,25 +99,25 @@ final class QuotaService implements BindableService {
         }
     }
 
-    private static void check(PermissionSet rights, Caller caller, ListQuotasRequest request) {
-        if (request.getNamespace().isEmpty() || maySee(rights, caller.namespace())) {
-            rights.requireAny();
+    private static void check(PermissionSet permissions, Caller caller, ListQuotasRequest request) {
+        if (request.getNamespace().isEmpty() || maySee(permissions, caller.namespace())) {
+            permissions.requireAny();
         } else {
-            rights.require(ALL);
+            permissions.require(ALL);
         }
     }
 
     /** A caller can see the quota and usage of each namespace in which it has a permission. */
-    private static boolean maySee(PermissionSet rights, String namespace) {
-        return rights.allows(ALL)
+    private static boolean maySee(PermissionSet permissions, String namespace) {
+        return permissions.allows(ALL)
                 || DATA.stream().anyMatch(kind -> ACTIONS.stream()
-                        .anyMatch(action -> rights.allowsSome(action, kind, namespace)));
+                        .anyMatch(action -> permissions.allowsSome(action, kind, namespace)));
     }
 
     private CompletableFuture<ListQuotasResponse> list(Caller caller, ListQuotasRequest request) {
         Predicate<String> wanted =
                 namespace -> (request.getNamespace().isEmpty() || namespace.equals(request.getNamespace()))
-                        && maySee(gate.permissions(caller), namespace);
+                        && maySee(authorizer.permissions(caller), namespace);
         return reads.read(ReadOptions.getDefaultInstance(), view -> ListQuotasResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
                 .addAllNamespaces(uses.list(view, request.getAll(), wanted))
