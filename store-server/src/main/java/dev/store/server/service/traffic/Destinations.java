@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the instances that the targets of a policy currently resolve to. */
 final class Destinations {
     /** The most instances that are listed. */
-    private static final int SHOWN = 100;
+    private static final int MAX_LISTED = 100;
 
     /**
      * A service as the caller may see it.
@@ -33,11 +33,11 @@ final class Destinations {
      * @param service null if it is not registered
      * @param hidden whether the caller lacks permission to read it
      */
-    record Seen(@Nullable ResolvedService service, boolean hidden) {
-        static final Seen HIDDEN = new Seen(null, true);
+    record VisibleService(@Nullable ResolvedService service, boolean hidden) {
+        static final VisibleService HIDDEN = new VisibleService(null, true);
 
-        static Seen of(@Nullable ResolvedService service) {
-            return new Seen(service, false);
+        static VisibleService of(@Nullable ResolvedService service) {
+            return new VisibleService(service, false);
         }
     }
 
@@ -46,12 +46,12 @@ final class Destinations {
     private static final String FAIL = ": calls to it fail";
 
     private final String zone;
-    private final Function<String, Seen> services;
+    private final Function<String, VisibleService> services;
 
     /**
      * @param zone the caller's zone; empty if it is not known
      */
-    Destinations(ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, Seen> services) {
+    Destinations(ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, VisibleService> services) {
         this.resolved = resolved;
         this.policy = policy;
         this.zone = zone;
@@ -71,7 +71,7 @@ final class Destinations {
                 .setService(name)
                 .setSubset(subset)
                 .setWeight((int) Math.round((double) weight * TrafficShares.WHOLE / FlatRoute.TOTAL_WEIGHT));
-        Seen seen = services.apply(name);
+        VisibleService seen = services.apply(name);
         ResolvedService service = seen.service();
         if (seen.hidden()) {
             notes.add("the instances of " + name + " are not shown, because that needs read permission on the service");
@@ -92,13 +92,13 @@ final class Destinations {
         serving.stream()
                 .map(InstanceState::getInstance)
                 .filter(instance -> !HostAddress.isUsable(instance.getAddress()))
-                .limit(SHOWN)
-                .forEach(instance -> notes.add(shown(instance)
+                .limit(MAX_LISTED)
+                .forEach(instance -> notes.add(describe(instance)
                         + " gets no calls from proxies: its address is neither a host name nor an IP address"));
         List<InstanceState> near = near(service, serving);
-        near.stream().limit(SHOWN).forEach(one -> destination.addInstances(shown(one.getInstance())));
-        if (near.size() > SHOWN) {
-            notes.add(name(name, subset) + " has " + near.size() + " instances, of which " + SHOWN + " are shown");
+        near.stream().limit(MAX_LISTED).forEach(one -> destination.addInstances(describe(one.getInstance())));
+        if (near.size() > MAX_LISTED) {
+            notes.add(name(name, subset) + " has " + near.size() + " instances, of which " + MAX_LISTED + " are shown");
         }
         if (near.size() < serving.size()) {
             notes.add("for " + name(name, subset) + ", only the " + near.size() + " of " + serving.size()
@@ -134,7 +134,7 @@ final class Destinations {
                         service.policy().getZoneMinHealthy());
     }
 
-    private static String shown(Instance instance) {
+    private static String describe(Instance instance) {
         String port =
                 instance.getPortsCount() == 0 ? "" : ":" + instance.getPorts(0).getNumber();
         String address =

@@ -36,12 +36,12 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
      * @param caller the instance that canary rules are matched against
      * @param isReadable whether the caller may read a service, and with it the routes of that service
      */
-    record Wanted(String namespace, Set<String> services, CanaryCandidate caller, Predicate<String> isReadable) {}
+    record WatchScope(String namespace, Set<String> services, CanaryCandidate caller, Predicate<String> isReadable) {}
 
     /** @param followed the revisions of the other policies that were merged in */
     private record Sent(long version, long revision, List<Long> followed) {}
 
-    private final Wanted wanted;
+    private final WatchScope wanted;
     private final TrafficPolicies policies;
     private final Supplier<ResponseHeader> reached;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,7 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
     PolicyWatch(
             ServerCallStreamObserver<TrafficWatchResponse> call,
             Executor executor,
-            Wanted wanted,
+            WatchScope wanted,
             TrafficPolicies policies,
             Supplier<ResponseHeader> reached) {
         super(call, executor);
@@ -124,10 +124,10 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
             String service = names.next();
             // Remove the name before reading the policy, so that a later change adds it again.
             names.remove();
-            TrafficVersion news = news(service);
-            if (news != null) {
-                message.addPolicies(news);
-                bytes += news.getSerializedSize();
+            TrafficVersion update = update(service);
+            if (update != null) {
+                message.addPolicies(update);
+                bytes += update.getSerializedSize();
             }
         }
         if (!inStep && changed.isEmpty()) {
@@ -138,7 +138,7 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
     }
 
     /** The update to send for a service; null if the subscriber is up to date. */
-    private @Nullable TrafficVersion news(String service) {
+    private @Nullable TrafficVersion update(String service) {
         TrafficVersion now = policies.policyFor(wanted.caller(), wanted.namespace(), service);
         Sent before = sent.get(service);
         if (now == null) {

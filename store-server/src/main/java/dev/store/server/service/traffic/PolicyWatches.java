@@ -26,11 +26,11 @@ final class PolicyWatches implements TrafficPolicies.Listener {
             .build();
 
     /** The key of a subscription. An empty service name means all services. */
-    private record Place(String namespace, String service) {}
+    private record WatchKey(String namespace, String service) {}
 
     private final TrafficPolicies policies;
     private final Executor executor;
-    private final ChangeFanOut<Place, PolicyWatch> watches;
+    private final ChangeFanOut<WatchKey, PolicyWatch> watches;
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean stopped;
 
@@ -43,7 +43,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     @Override
     public void changed(String namespace, String service) {
         if (count.get() > 0) {
-            watches.changed(new Place(namespace, service));
+            watches.changed(new WatchKey(namespace, service));
         }
     }
 
@@ -56,9 +56,9 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         watches.forEach(PolicyWatch::allChanged);
     }
 
-    private void dispatch(Place place) {
+    private void dispatch(WatchKey place) {
         watches.subscribers(place).forEach(watch -> watch.changed(place.service));
-        watches.subscribers(new Place(place.namespace, "")).forEach(watch -> watch.changed(place.service));
+        watches.subscribers(new WatchKey(place.namespace, "")).forEach(watch -> watch.changed(place.service));
     }
 
     /**
@@ -91,12 +91,12 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         PolicyWatch watch = new PolicyWatch(
                 call,
                 executor,
-                new PolicyWatch.Wanted(namespace, names, caller, isReadable),
+                new PolicyWatch.WatchScope(namespace, names, caller, isReadable),
                 policies,
                 () -> headers.at(records.reached()));
-        List<Place> places = names.isEmpty()
-                ? List.of(new Place(namespace, ""))
-                : names.stream().map(name -> new Place(namespace, name)).toList();
+        List<WatchKey> places = names.isEmpty()
+                ? List.of(new WatchKey(namespace, ""))
+                : names.stream().map(name -> new WatchKey(namespace, name)).toList();
         watch.listen();
         var unusedToo = watch.whenClosed().thenRun(() -> {
             count.decrementAndGet();
@@ -120,7 +120,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         });
     }
 
-    private void leave(List<Place> places, PolicyWatch watch) {
+    private void leave(List<WatchKey> places, PolicyWatch watch) {
         places.forEach(place -> watches.unsubscribe(place, watch));
     }
 
@@ -129,14 +129,14 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     }
 
     /** Closes all current watches. */
-    void endAll(StoreException cause) {
+    void closeAll(StoreException cause) {
         watches.forEach(watch -> watch.fail(cause));
     }
 
     /** Closes all current and future watches. */
     void stop() {
         stopped = true;
-        endAll(stopping());
+        closeAll(stopping());
     }
 
     private static StoreException stopping() {

@@ -42,21 +42,21 @@ public final class TrafficModule implements ServerModule {
 
     @Override
     public void open(ServerContext core, Ports ports) {
-        Explainer explainer = new Explainer(rule, policies, services, core.authorizer());
+        RouteExplainer explainer = new RouteExplainer(rule, policies, services, core.authorizer());
         ports.grpc()
                 .add(new TrafficService(policies, core.records(), core.headers(), explainer, watches, core.quotas())
                         .bound());
     }
 
     @Override
-    public void measure(MetricsCollector figures) {
-        figures.gauge("store_traffic_policies", "Number of services with a traffic policy.", policies.count())
+    public void measure(MetricsCollector metrics) {
+        metrics.gauge("store_traffic_policies", "Number of services with a traffic policy.", policies.count())
                 .gauge("store_traffic_watches", "Number of open traffic policy watches.", watches.count());
     }
 
     @Override
     public void onLeaderLost(StoreException cause) {
-        watches.endAll(cause);
+        watches.closeAll(cause);
     }
 
     @Override

@@ -31,19 +31,19 @@ import java.util.concurrent.CompletableFuture;
 final class TrafficService {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 
-    private static final MethodPermission<TrafficWatchRequest> WATCH = MethodPermission.reads((rights, caller, request) -> {
+    private static final MethodPermission<TrafficWatchRequest> WATCH = MethodPermission.reads((permissions, caller, request) -> {
         if (request.getServicesCount() == 0) {
-            rights.require(RequiredPermission.read(KIND, caller.namespace(), entry("")));
+            permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry("")));
         }
         for (String service : request.getServicesList()) {
-            rights.require(RequiredPermission.read(KIND, caller.namespace(), entry(service)));
+            permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry(service)));
         }
     });
 
     private final TrafficPolicies policies;
     private final Records records;
     private final ResponseHeaders headers;
-    private final Explainer explainer;
+    private final RouteExplainer explainer;
     private final PolicyWatches watches;
     private final Quotas quotas;
 
@@ -51,7 +51,7 @@ final class TrafficService {
             TrafficPolicies policies,
             Records records,
             ResponseHeaders headers,
-            Explainer explainer,
+            RouteExplainer explainer,
             PolicyWatches watches,
             Quotas quotas) {
         this.quotas = quotas;
@@ -81,14 +81,14 @@ final class TrafficService {
                     for (int i = 0; i < request.getServicesCount(); i++) {
                         service("services[" + i + "]", request.getServices(i));
                     }
-                    CanaryCandidate follower = request.hasCaller()
+                    CanaryCandidate subscriber = request.hasCaller()
                             ? CanaryCandidate.ofTrafficCaller(request.getCaller(), caller.address())
                             : CanaryCandidate.UNKNOWN;
                     quotas.countCallAsWatch(caller.namespace());
                     watches.open(
                             caller.namespace(),
                             request.getServicesList(),
-                            follower,
+                            subscriber,
                             explainer.readableServices(
                                     caller, TrafficGrpc.getWatchMethod().getFullMethodName()),
                             call,

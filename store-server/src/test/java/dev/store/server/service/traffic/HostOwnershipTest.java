@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the permissions that claiming a host requires. */
 class HostOwnershipTest extends OneNode {
-    private static @Nullable TestRights rights;
+    private static @Nullable TestRights permissions;
 
     /** A client that may write only the policies of these services. */
     private ConfigGrpc.ConfigBlockingStub writerOf(String... services) {
-        if (rights == null) {
-            rights = TestRights.enforce(node());
+        if (permissions == null) {
+            permissions = TestRights.enforce(node());
         }
         String name = namespace() + "-" + String.join("-", services);
         Grant[] grants = Stream.of(services)
@@ -48,7 +48,7 @@ class HostOwnershipTest extends OneNode {
                         .build())
                 .toArray(Grant[]::new);
         return ConfigGrpc.newBlockingStub(
-                rights.role(name, grants).token(name, name).as(name));
+                permissions.role(name, grants).token(name, name).as(name));
     }
 
     private static ConfigDraft.Builder draft(String service, String... hostsAndPaths) {

@@ -41,14 +41,14 @@ class TrafficServiceTest extends OneNode {
             timeout: 2s
             """;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
     private TrafficGrpc.TrafficBlockingStub traffic() {
-        return TrafficGrpc.newBlockingStub(node().channel()).withDeadlineAfter(PATIENCE);
+        return TrafficGrpc.newBlockingStub(node().channel()).withDeadlineAfter(TIMEOUT);
     }
 
     private ConfigGrpc.ConfigBlockingStub config() {
-        return ConfigGrpc.newBlockingStub(node().channel()).withDeadlineAfter(PATIENCE);
+        return ConfigGrpc.newBlockingStub(node().channel()).withDeadlineAfter(TIMEOUT);
     }
 
     private ConfigKey key() {
@@ -78,7 +78,7 @@ class TrafficServiceTest extends OneNode {
     }
 
     @Test
-    void whatIsPublishedIsFollowedUntilItIsDeleted() {
+    void aWatchDeliversAPolicyAndItsDeletion() {
         Iterator<TrafficWatchResponse> watch = traffic()
                 .watch(TrafficWatchRequest.newBuilder().addServices(name()).build());
         assertThat(watch.next().getInStep()).isTrue();
@@ -142,7 +142,7 @@ class TrafficServiceTest extends OneNode {
     }
 
     @Test
-    void whatIsNoPolicyIsNotPublishedThere() {
+    void anInvalidPolicyCannotBePublished() {
         assertThatThrownBy(() -> publish("timeout: fast"))
                 .satisfies(failure ->
                         assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.SCHEMA_VIOLATED))
@@ -172,7 +172,7 @@ class TrafficServiceTest extends OneNode {
     }
 
     @Test
-    void aPolicyThatIsOnlyTriedIsJudgedAgainstWhatIsRegistered() {
+    void aDraftPolicyIsExplainedAgainstRegisteredInstances() {
         TrafficExplainResponse explained = traffic()
                 .explain(TrafficExplainRequest.newBuilder()
                         .setService(name())
@@ -185,7 +185,7 @@ class TrafficServiceTest extends OneNode {
     }
 
     @Test
-    void whoMustShowACertificateIsSaidToPeople() {
+    void explainDescribesMutualTls() {
         TrafficExplainResponse explained = traffic()
                 .explain(TrafficExplainRequest.newBuilder()
                         .setService(name())

@@ -41,22 +41,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Explains where a traffic policy routes a call, and why. */
-final class Explainer {
+final class RouteExplainer {
     private final PolicyParser rule;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
-    private final Authorizer gate;
+    private final Authorizer authorizer;
 
-    /** @param gate decides which services the caller may read */
-    Explainer(PolicyParser rule, TrafficPolicies policies, ServiceDirectory services, Authorizer gate) {
+    /** @param authorizer decides which services the caller may read */
+    RouteExplainer(PolicyParser rule, TrafficPolicies policies, ServiceDirectory services, Authorizer authorizer) {
         this.rule = rule;
         this.policies = policies;
         this.services = services;
-        this.gate = gate;
+        this.authorizer = authorizer;
     }
 
     /** The call that an explain request describes. */
-    private record Asked(TrafficExplainRequest request) implements TrafficCall {
+    private record ExplainedCall(TrafficExplainRequest request) implements TrafficCall {
         @Override
         public String path() {
             return request.getPath();
@@ -89,15 +89,15 @@ final class Explainer {
 
     /** Returns a predicate for the services that a caller may read. */
     Predicate<String> readableServices(Caller caller, String method) {
-        ReadFilter filter = gate.filter(caller, method);
+        ReadFilter filter = authorizer.filter(caller, method);
         return service ->
                 filter.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 
     TrafficExplainResponse.Builder explain(Caller caller, TrafficExplainRequest request) {
-        TrafficExplainResponse.Builder answer = TrafficExplainResponse.newBuilder();
+        TrafficExplainResponse.Builder response = TrafficExplainResponse.newBuilder();
         Set<String> notes = new LinkedHashSet<>();
-        TrafficPolicy policy = policy(caller, request, answer, notes);
+        TrafficPolicy policy = policy(caller, request, response, notes);
         Predicate<String> isReadable =
                 readableServices(caller, TrafficGrpc.getExplainMethod().getFullMethodName());
         CanaryCandidate client = CanaryCandidate.ofTrafficCaller(request.getCaller(), "");
@@ -112,8 +112,8 @@ final class Explainer {
                 policy,
                 request.getZone(),
                 service -> isReadable.test(service)
-                        ? Destinations.Seen.of(services.service(caller.namespace(), service))
-                        : Destinations.Seen.HIDDEN);
+                        ? Destinations.VisibleService.of(services.service(caller.namespace(), service))
+                        : Destinations.VisibleService.HIDDEN);
         if (policy.hasTls()) {
             notes.add(encryption(policy));
         }
@@ -121,35 +121,35 @@ final class Explainer {
         notes.addAll(resolved.notes());
         if (request.getPath().isEmpty()) {
             destinations.notesOfAll(notes);
-            return answer.addAllNotes(notes);
+            return response.addAllNotes(notes);
         }
-        Asked call = new Asked(request);
-        route(policy, resolved, call, destinations, answer, notes);
+        ExplainedCall call = new ExplainedCall(request);
+        route(policy, resolved, call, destinations, response, notes);
         String reached = hosts(caller.namespace(), policy.getService(), lookup)
                 .find(call.authority(), request.getPath().split("\\?", 2)[0]);
         if (policy.getService().equals(reached)) {
-            answer.setProxyService(reached);
+            response.setProxyService(reached);
         } else if (reached == null) {
             notes.add("proxies respond with 404: no policy lists the host " + call.authority() + " for this path");
         } else {
-            answer.setProxyService(isReadable.test(reached) ? reached : "");
+            response.setProxyService(isReadable.test(reached) ? reached : "");
             notes.add("proxies route this host and path to "
                     + (isReadable.test(reached) ? "the service " + reached : "another service"));
         }
-        return answer.addAllNotes(notes);
+        return response.addAllNotes(notes);
     }
 
     private static void route(
             TrafficPolicy policy,
             ResolvedPolicy resolved,
-            Asked call,
+            ExplainedCall call,
             Destinations destinations,
-            TrafficExplainResponse.Builder answer,
+            TrafficExplainResponse.Builder response,
             Set<String> notes) {
         List<TrafficStep> steps = new RouteMatching(policy).steps(call);
-        answer.addAllSteps(steps);
+        response.addAllSteps(steps);
         if (!steps.isEmpty() && steps.get(steps.size() - 1).getMatched()) {
-            answer.setRoute(steps.get(steps.size() - 1).getRoute());
+            response.setRoute(steps.get(steps.size() - 1).getRoute());
         } else if (policy.getRoutesCount() > 0) {
             notes.add("no route matches: the call goes to all instances of " + policy.getService());
         }
@@ -158,10 +158,10 @@ final class Explainer {
                 .get(new RouteMatching(resolved.asPolicy()).steps(call).size() - 1);
         route.followed().forEach(followed -> notes.add("the call continues with " + followed));
         if (!route.action().hasRedirect()) {
-            route.action().getTargetsList().forEach(target -> answer.addDestinations(destinations.of(target, notes)));
+            route.action().getTargetsList().forEach(target -> response.addDestinations(destinations.of(target, notes)));
         }
         TrafficRules rules = route.action().getRules();
-        answer.setRules(rules);
+        response.setRules(rules);
         notesOf(route, notes);
         if (rules.hasRateLimit() || rules.hasFault()) {
             notes.add("rateLimit and fault: not applied by the Java client");
@@ -184,7 +184,7 @@ final class Explainer {
     }
 
     private TrafficPolicy policy(
-            Caller caller, TrafficExplainRequest request, TrafficExplainResponse.Builder answer, Set<String> notes) {
+            Caller caller, TrafficExplainRequest request, TrafficExplainResponse.Builder response, Set<String> notes) {
         if (!request.getPolicy().isEmpty()) {
             // JSON is YAML too.
             return rule.readDraft(
@@ -204,7 +204,7 @@ final class Explainer {
             notes.add(request.getService() + " has no traffic policy");
             return TrafficPolicy.newBuilder().setService(request.getService()).build();
         }
-        answer.setVersion(version.getVersion());
+        response.setVersion(version.getVersion());
         return version.getPolicy();
     }
 

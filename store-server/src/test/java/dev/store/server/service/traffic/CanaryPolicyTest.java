@@ -30,18 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests canary releases of traffic policies, as seen by the Java client and by {@code explain}. */
 @Timeout(120)
-class GrayPolicyTest {
+class CanaryPolicyTest {
     private static final String ENTRY = "store.traffic/shop";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestCluster cluster;
     private StoreClient early;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of());
+        cluster = TestCluster.start(directory, 1, Map.of());
         early = StoreClient.builder()
                 .endpoints(cluster.node(0).clientEndpoint())
                 .timeout(Duration.ofSeconds(30))
@@ -89,7 +89,7 @@ class GrayPolicyTest {
     }
 
     @Test
-    void aCallerFollowsTheGrayVersionWhileItIsChosenAndAllDoOnceItIsPromoted() {
+    void selectedCallersUseTheCanaryAndAllDoAfterPromotion() {
         register(1);
         register(2);
         early.config().publish(toVersion(1)).join();
@@ -113,7 +113,7 @@ class GrayPolicyTest {
     }
 
     @Test
-    void aGrayReleaseGoesOnAfterARestartAlsoWhereOthersHaveNoPolicy() throws IOException {
+    void aCanaryWithoutAStableVersionSurvivesARestart() throws IOException {
         early.config().startGray(toVersion(2), GrayRule.instances("one")).join();
 
         cluster.node(0).stop();
@@ -127,7 +127,7 @@ class GrayPolicyTest {
     }
 
     @Test
-    void aCallerThatSaysTooMuchOfItselfIsRefused() {
+    void anOversizedCallerDescriptionIsRejected() {
         assertThatThrownBy(() -> explained("x".repeat(2_000)))
                 .hasMessageContaining("2003 bytes (expected: at most 1024)");
         assertThatThrownBy(() -> StoreClient.builder().caller("x".repeat(2_000), Map.of()))
