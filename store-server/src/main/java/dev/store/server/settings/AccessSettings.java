@@ -1,5 +1,10 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
+import dev.store.server.core.settings.YamlFields;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +24,11 @@ import java.util.stream.Stream;
  */
 public record AccessSettings(
         String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser, List<IdentityProvider> providers) {
-    static final Section SECTION = new Section("access");
-    private static final Kind<String> TEXT = Kind.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
+    static final SettingsSection SECTION = new SettingsSection("access");
+    private static final SettingType<String> TEXT = SettingType.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
     private static final Setting<Optional<Path>> PROVIDERS = SECTION.setting(
             "providers",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "YAML file with identity providers (OIDC, Kubernetes, SPIFFE) and the rules that map their"
                     + " callers to roles. It is read at startup. Default: none.");
@@ -46,7 +51,7 @@ public record AccessSettings(
                     + " with access.jwt-issuer.");
     private static final Setting<String> JWT_USER = SECTION.setting(
             "jwt-user",
-            Kind.text("[^\\p{Cntrl}\\s]{1,200}", "the name of a claim"),
+            SettingType.text("[^\\p{Cntrl}\\s]{1,200}", "the name of a claim"),
             "sub",
             "The claim that names the user, who must exist. Dots separate the levels of a nested claim.");
 
@@ -55,7 +60,7 @@ public record AccessSettings(
         this(jwtIssuer, jwtAudience, jwtKeys, jwtUser, List.of());
     }
 
-    AccessSettings(Values values) {
+    AccessSettings(SettingValues values) {
         this(
                 values.get(JWT_ISSUER),
                 values.get(JWT_AUDIENCE),
@@ -75,7 +80,7 @@ public record AccessSettings(
                 "tls.mode other than off, and tls.client-certificates other than none");
     }
 
-    private static List<IdentityProvider> providers(Values values) {
+    private static List<IdentityProvider> providers(SettingValues values) {
         Optional<Path> file = values.get(PROVIDERS);
         try {
             return file.map(ProvidersFile::read).orElse(List.of());

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -12,31 +16,31 @@ import java.util.Optional;
  * @param files the number of files to keep, including the current one
  */
 public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBytes, int files) {
-    static final Section SECTION = new Section("audit");
+    static final SettingsSection SECTION = new SettingsSection("audit");
     private static final Setting<Optional<Path>> FILE = SECTION.setting(
             "file",
-            Kind.optional(Kind.FOLDER),
+            SettingType.optional(SettingType.DIRECTORY),
             "",
             "Audit log file. It gets one JSON line for each administrative action, snapshot, login and"
                     + " denied call. Empty: no audit log.");
     private static final Setting<Boolean> CHANGES = SECTION.setting(
             "changes",
-            Kind.SWITCH,
+            SettingType.SWITCH,
             "false",
             "Whether audit.file also gets a line for each write. Values are not logged.");
     private static final Setting<Long> MAX_SIZE = SECTION.setting(
             "max-size",
-            Kind.size("64KiB", "16GiB"),
+            SettingType.size("64KiB", "16GiB"),
             "100MiB",
             "Size at which audit.file is renamed to FILE.1 and a new file is started.");
     private static final Setting<Integer> FILES = SECTION.setting(
             "files",
-            Kind.number(1, 1_000),
+            SettingType.number(1, 1_000),
             "10",
             "Number of audit files to keep, including the current one. Administrative actions from older"
                     + " files move to FILE.acts.");
 
-    AuditSettings(Values values) {
+    AuditSettings(SettingValues values) {
         this(values.get(FILE), values.get(CHANGES), values.get(MAX_SIZE), values.get(FILES));
     }
 }

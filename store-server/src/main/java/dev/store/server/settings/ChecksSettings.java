@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.util.List;
 
 /**
@@ -9,16 +13,16 @@ import java.util.List;
  * @param allowed the addresses that it may connect to
  */
 public record ChecksSettings(boolean enabled, List<AddressRange> allowed) {
-    static final Section SECTION = new Section("checks");
+    static final SettingsSection SECTION = new SettingsSection("checks");
     private static final Setting<Boolean> ENABLED = SECTION.setting(
             "enabled",
-            Kind.SWITCH,
+            SettingType.SWITCH,
             "false",
             "Whether this member runs active health checks by connecting to service instances. Use the"
                     + " same value on all members.");
     private static final Setting<List<AddressRange>> ALLOWED = SECTION.setting(
             "allowed",
-            Kind.listOf("ranges", AddressRange::parse),
+            SettingType.listOf("ranges", AddressRange::parse),
             "",
             "Addresses that health checks may connect to, as a list such as 10.0.0.0/8, 127.0.0.1,"
                     + " fd00::/8. The list also applies to the addresses that host names resolve to. Required with"
@@ -28,7 +32,7 @@ public record ChecksSettings(boolean enabled, List<AddressRange> allowed) {
         allowed = List.copyOf(allowed);
     }
 
-    ChecksSettings(Values values) {
+    ChecksSettings(SettingValues values) {
         this(values.get(ENABLED), values.get(ALLOWED));
         values.check(
                 !enabled || !allowed.isEmpty(), ALLOWED, "nothing", "at least one range together with checks.enabled");

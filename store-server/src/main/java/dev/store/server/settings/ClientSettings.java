@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,43 +27,43 @@ public record ClientSettings(
         Duration keepaliveTimeout,
         Duration minKeepaliveInterval) {
 
-    static final Section SECTION = new Section("client");
+    static final SettingsSection SECTION = new SettingsSection("client");
     static final Setting<Endpoint> LISTEN = SECTION.setting(
             "listen", Endpoint.TYPE, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
-            Kind.optional(Endpoint.TYPE),
+            SettingType.optional(Endpoint.TYPE),
             "",
             "host:port at which clients and members reach the client port. Default: this node's entry in"
                     + " cluster.members, or else client.listen.");
     private static final Setting<Integer> MAX_CONNECTIONS = SECTION.setting(
             "max-connections",
-            Kind.number(1, 1_000_000),
+            SettingType.number(1, 1_000_000),
             "10000",
             "Maximum number of client connections. Calls on further connections fail with OVERLOADED.");
     private static final Setting<Integer> MAX_CALLS = SECTION.setting(
             "max-calls-per-connection",
-            Kind.number(1, 1_000_000),
+            SettingType.number(1, 1_000_000),
             "10000",
             "Maximum number of calls and streams in flight on one connection. Further calls wait in the client.");
     private static final Setting<Duration> KEEPALIVE_TIME = SECTION.setting(
             "keepalive-time",
-            Kind.duration("1s", "2h"),
+            SettingType.duration("1s", "2h"),
             "30s",
             "The server pings a connection that has been idle for this long.");
     private static final Setting<Duration> KEEPALIVE_TIMEOUT = SECTION.setting(
             "keepalive-timeout",
-            Kind.duration("100ms", "10m"),
+            SettingType.duration("100ms", "10m"),
             "10s",
             "The server closes a connection if a ping gets no response within this time.");
     private static final Setting<Duration> MIN_KEEPALIVE = SECTION.setting(
             "min-keepalive-interval",
-            Kind.duration("10ms", "1h"),
+            SettingType.duration("10ms", "1h"),
             "5s",
             "Clients that ping more often than this are disconnected. Values above 5s act as 5s, because"
                     + " members also ping each other.");
 
-    ClientSettings(Values values) {
+    ClientSettings(SettingValues values) {
         this(
                 values.get(LISTEN),
                 ClusterSettings.advertised(values, ADVERTISE, InitialMember::client, LISTEN),

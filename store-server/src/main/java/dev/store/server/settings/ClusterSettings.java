@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -17,18 +21,18 @@ import java.util.function.Function;
  * @param join whether to wait to be added to an existing cluster
  */
 public record ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
-    static final Section SECTION = new Section("cluster");
+    static final SettingsSection SECTION = new SettingsSection("cluster");
     private static final Setting<String> NAME =
-            SECTION.setting("name", Kind.NAME, "store", "Name of the cluster. Use the same value on all members.");
+            SECTION.setting("name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
     private static final Setting<Optional<UUID>> ID = SECTION.setting(
             "id",
-            Kind.optional(Kind.ID),
+            SettingType.optional(SettingType.ID),
             "",
             "UUID of the Raft group. Use the same value on all members. Default: derived from"
                     + " cluster.name. Set it if two clusters with the same name could reach each other.");
     static final Setting<List<InitialMember>> MEMBERS = SECTION.setting(
             "members",
-            Kind.listOf("members", InitialMember::parse),
+            SettingType.listOf("members", InitialMember::parse),
             "",
             "Voters of a new cluster, each as name=raftHost:port/clientHost:port. Use the same list on"
                     + " all of them. A node with an empty data directory asks them whether it must join as a"
@@ -36,7 +40,7 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
                     + " single-node cluster.");
     private static final Setting<Boolean> JOIN = SECTION.setting(
             "join",
-            Kind.SWITCH,
+            SettingType.SWITCH,
             "false",
             "Start with an empty data directory and wait to be added to an existing cluster."
                     + " cluster.members must be empty.");
@@ -47,7 +51,7 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
         members = List.copyOf(members);
     }
 
-    ClusterSettings(Values values) {
+    ClusterSettings(SettingValues values) {
         this(
                 values.get(NAME),
                 values.getOr(ID, () -> derivedId(values.get(NAME))),
@@ -58,7 +62,7 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
         Set<String> seen = new HashSet<>();
         for (InitialMember member : members) {
             String name = member.name();
-            values.check(Kind.NAME.allowed().test(name), MEMBERS, "\"" + name + "\"", Kind.NAME.range());
+            values.check(SettingType.NAME.allowed().test(name), MEMBERS, "\"" + name + "\"", SettingType.NAME.range());
             for (Object identity : List.of(name, member.raft(), member.client())) {
                 values.check(seen.add(identity.toString()), MEMBERS, identity, "only once");
             }
@@ -66,7 +70,7 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
     }
 
     /** This node's entry in the list of members. */
-    static Optional<InitialMember> self(Values values) {
+    static Optional<InitialMember> self(SettingValues values) {
         String name = values.get(NodeSettings.NAME);
         return values.get(MEMBERS).stream()
                 .filter(member -> member.name().equals(name))
@@ -78,7 +82,7 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
      * listen address.
      */
     static Endpoint advertised(
-            Values values,
+            SettingValues values,
             Setting<Optional<Endpoint>> setting,
             Function<InitialMember, Endpoint> listed,
             Setting<Endpoint> listen) {

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,24 +17,24 @@ import java.util.Optional;
 public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration ttl) {
     private static final int AFTER_CLIENTS = 3;
 
-    static final Section SECTION = new Section("dns");
+    static final SettingsSection SECTION = new SettingsSection("dns");
     static final Setting<Optional<Endpoint>> LISTEN = SECTION.setting(
             "listen",
-            Kind.optional(Endpoint.TYPE),
+            SettingType.optional(Endpoint.TYPE),
             "",
             "host:port that the DNS port listens on, for UDP and TCP. Default: 127.0.0.1 and the port of"
                     + " client.listen plus 3, normally 7403. The default port is local to this machine, and is"
                     + " skipped if it is in use. An empty value disables the port.");
     private static final Setting<Duration> TTL = SECTION.setting(
             "ttl",
-            Kind.duration("0s", "1h"),
+            SettingType.duration("0s", "1h"),
             "0s",
             "How long resolvers may cache a DNS response. Clients may keep using a removed instance for"
                     + " that long.");
 
-    DnsSettings(Values values) {
+    DnsSettings(SettingValues values) {
         this(
-                values.getUnlessSet(LISTEN, () -> UnaskedPort.above(values, AFTER_CLIENTS)),
+                values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)),
                 values.isSet(LISTEN),
                 values.get(TTL));
     }

@@ -1,11 +1,13 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.SettingValues;
+
 /** A node's settings, together with the raw value and the source of each. */
 public final class EffectiveSettings {
     private final ServerSettings settings;
-    private final Values values;
+    private final SettingValues values;
 
-    EffectiveSettings(ServerSettings settings, Values values) {
+    EffectiveSettings(ServerSettings settings, SettingValues values) {
         this.settings = settings;
         this.values = values;
     }
@@ -16,7 +18,7 @@ public final class EffectiveSettings {
     }
 
     /** The raw values and their sources. */
-    Values values() {
+    SettingValues values() {
         return values;
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.server.settings;
 
 import dev.store.api.text.HostPort;
+import dev.store.server.core.settings.SettingType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ public record Endpoint(String host, int port) {
     static final int MAX_PORT = 65_535;
 
     /** The type of a setting whose value is an endpoint. */
-    static final Kind<Endpoint> TYPE = Kind.any("host:port", Endpoint::parse);
+    public static final SettingType<Endpoint> TYPE = SettingType.any("host:port", Endpoint::parse);
 
     public Endpoint {
         if (host.isEmpty() || host.chars().anyMatch(c -> c <= ' ' || c == '/' || c == '=' || c == ',')) {

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 
 /**
@@ -10,25 +14,25 @@ import java.time.Duration;
  * @param checkInterval how often the leader checks these limits
  */
 public record HistorySettings(Duration keepTime, long keepRevisions, Duration checkInterval) {
-    static final Section SECTION = new Section("history");
+    static final SettingsSection SECTION = new SettingsSection("history");
     private static final Setting<Duration> KEEP_TIME = SECTION.setting(
             "keep-time",
-            Kind.duration("1s", "365d").or("0", "ever"),
+            SettingType.duration("1s", "365d").or("0", "ever"),
             "1h",
             "Versions that were overwritten longer ago than this are compacted. Age is measured by the"
                     + " timestamps of revisions.");
     private static final Setting<Long> KEEP_REVISIONS = SECTION.setting(
             "keep-revisions",
-            Kind.atLeast(100).or("0", "no limit"),
+            SettingType.atLeast(100).or("0", "no limit"),
             "0",
             "Versions that were overwritten more than this many revisions ago are compacted.");
     private static final Setting<Duration> CHECK_INTERVAL = SECTION.setting(
             "check-interval",
-            Kind.duration("100ms", "1h"),
+            SettingType.duration("100ms", "1h"),
             "1m",
             "How often the leader checks whether history must be compacted.");
 
-    HistorySettings(Values values) {
+    HistorySettings(SettingValues values) {
         this(values.get(KEEP_TIME), values.get(KEEP_REVISIONS), values.get(CHECK_INTERVAL));
     }
 }

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.util.Optional;
 
 /**
@@ -11,17 +15,17 @@ import java.util.Optional;
 public record HttpSettings(Optional<Endpoint> listen, boolean chosen) {
     private static final int AFTER_CLIENTS = 2;
 
-    static final Section SECTION = new Section("http");
+    static final SettingsSection SECTION = new SettingsSection("http");
     static final Setting<Optional<Endpoint>> LISTEN = SECTION.setting(
             "listen",
-            Kind.optional(Endpoint.TYPE),
+            SettingType.optional(Endpoint.TYPE),
             "",
             "host:port that the HTTP port listens on. It serves all HTTP interfaces, including etcd's"
                     + " JSON gateway. Default: 127.0.0.1 and the port of client.listen plus 2, normally 7402. The"
                     + " default port is local to this machine, and is skipped if it is in use. An empty value"
                     + " disables the port.");
 
-    HttpSettings(Values values) {
-        this(values.getUnlessSet(LISTEN, () -> UnaskedPort.above(values, AFTER_CLIENTS)), values.isSet(LISTEN));
+    HttpSettings(SettingValues values) {
+        this(values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)), values.isSet(LISTEN));
     }
 }

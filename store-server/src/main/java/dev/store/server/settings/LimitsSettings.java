@@ -1,6 +1,10 @@
 package dev.store.server.settings;
 
 import dev.store.api.Limits;
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 
 /**
  * Settings for limits that an operator may lower, and for the read pool.
@@ -14,34 +18,34 @@ import dev.store.api.Limits;
 public record LimitsSettings(
         long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
 
-    static final Section SECTION = new Section("limits");
+    static final SettingsSection SECTION = new SettingsSection("limits");
     private static final Setting<Long> REQUEST_BYTES = SECTION.setting(
             "request-bytes",
-            Kind.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"),
+            SettingType.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"),
             "1536KiB",
             "Maximum size of a request.");
     private static final Setting<Integer> WATCHES_PER_STREAM = SECTION.setting(
             "watches-per-stream",
-            Kind.number(1, Limits.WATCHES_PER_STREAM),
+            SettingType.number(1, Limits.WATCHES_PER_STREAM),
             String.valueOf(Limits.WATCHES_PER_STREAM),
             "Maximum number of watches on one stream.");
     private static final Setting<Integer> WATCHES_PER_MEMBER = SECTION.setting(
             "watches-per-member",
-            Kind.number(1, Limits.WATCHES_PER_MEMBER),
+            SettingType.number(1, Limits.WATCHES_PER_MEMBER),
             String.valueOf(Limits.WATCHES_PER_MEMBER),
             "Maximum number of watches on this node.");
     private static final Setting<Integer> READ_THREADS = SECTION.setting(
             "read-threads",
-            Kind.number(1, 256),
+            SettingType.number(1, 256),
             "2",
             "Number of threads for range reads, streamed range reads and hashes.");
     private static final Setting<Integer> READ_QUEUE = SECTION.setting(
             "read-queue",
-            Kind.number(1, 1_000_000),
+            SettingType.number(1, 1_000_000),
             "4096",
             "Maximum number of range reads that wait for a thread. Further reads fail with OVERLOADED.");
 
-    LimitsSettings(Values values) {
+    LimitsSettings(SettingValues values) {
         this(
                 values.get(REQUEST_BYTES),
                 values.get(WATCHES_PER_STREAM),

@@ -1,20 +1,25 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
+
 /**
  * Settings of the server log.
  *
  * @param level error, warn, info, debug or trace
  */
 public record LogSettings(String level) {
-    static final Section SECTION = new Section("log");
+    static final SettingsSection SECTION = new SettingsSection("log");
     private static final Setting<String> LEVEL = SECTION.setting(
             "level",
-            Kind.oneOf("error", "warn", "info", "debug", "trace"),
+            SettingType.oneOf("error", "warn", "info", "debug", "trace"),
             "info",
             "Lowest level that is logged. debug adds the messages of the Raft and network libraries, and"
                     + " trace adds their debug output.");
 
-    LogSettings(Values values) {
+    LogSettings(SettingValues values) {
         this(values.get(LEVEL));
     }
 }

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -12,29 +16,29 @@ import java.time.Duration;
  * @param warmUp whether the process warms up its request path after a start
  */
 public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp) {
-    static final Section SECTION = new Section("node");
+    static final SettingsSection SECTION = new SettingsSection("node");
     static final Setting<String> NAME = SECTION.setting(
             "name",
-            Kind.NAME,
+            SettingType.NAME,
             "n1",
             "Name of this node. It must be unique in the cluster, and cannot be changed later.");
     private static final Setting<Path> DATA = SECTION.setting(
             "data",
-            Kind.FOLDER,
+            SettingType.DIRECTORY,
             "store-data",
             "Data directory, with the Raft log, snapshots and database. It is created if it does not exist.");
     private static final Setting<Duration> SHUTDOWN_TIMEOUT = SECTION.setting(
             "shutdown-timeout",
-            Kind.duration("1s", "10m"),
+            SettingType.duration("1s", "10m"),
             "15s",
             "Maximum time for a graceful shutdown after SIGTERM. After it, the process exits immediately.");
     private static final Setting<Boolean> WARM_UP = SECTION.setting(
             "warm-up",
-            Kind.SWITCH,
+            SettingType.SWITCH,
             "true",
             "Once the node is ready, send a few dozen health checks and empty log entries, so that the first writes are fast.");
 
-    NodeSettings(Values values) {
+    NodeSettings(SettingValues values) {
         this(values.get(NAME), values.get(DATA), values.get(SHUTDOWN_TIMEOUT), values.get(WARM_UP));
     }
 }

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 
 /**
@@ -10,23 +14,23 @@ import java.time.Duration;
  * @param statusTimeout for a status query
  */
 public record PeerSettings(Duration proposeTimeout, Duration readTimeout, Duration statusTimeout) {
-    static final Section SECTION = new Section("peer");
+    static final SettingsSection SECTION = new SettingsSection("peer");
     static final Setting<Duration> PROPOSE_TIMEOUT = SECTION.setting(
             "propose-timeout",
-            Kind.duration("100ms", "5m"),
+            SettingType.duration("100ms", "5m"),
             "10s",
             "How long a follower waits for the leader's response to a forwarded write. After this"
                     + " timeout, the outcome of the write is unknown.");
     private static final Setting<Duration> READ_TIMEOUT = SECTION.setting(
             "read-timeout",
-            Kind.duration("100ms", "5m"),
+            SettingType.duration("100ms", "5m"),
             "5s",
             "How long a follower waits for the leader's response to other calls. It is also the total"
                     + " timeout of a read without a deadline.");
     private static final Setting<Duration> STATUS_TIMEOUT = SECTION.setting(
-            "status-timeout", Kind.duration("100ms", "1m"), "2s", "How long to wait for the status of another member.");
+            "status-timeout", SettingType.duration("100ms", "1m"), "2s", "How long to wait for the status of another member.");
 
-    PeerSettings(Values values) {
+    PeerSettings(SettingValues values) {
         this(values.get(PROPOSE_TIMEOUT), values.get(READ_TIMEOUT), values.get(STATUS_TIMEOUT));
     }
 }

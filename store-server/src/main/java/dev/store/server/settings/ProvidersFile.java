@@ -2,7 +2,9 @@ package dev.store.server.settings;
 
 import dev.store.api.files.FileAccess;
 import dev.store.api.text.PrintableText;
-import dev.store.server.settings.YamlFields.Invalid;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.YamlFields;
+import dev.store.server.core.settings.YamlFields.Invalid;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -86,7 +88,7 @@ final class ProvidersFile {
         List<String> known = new ArrayList<>(List.of("name", "rules", "trust-domain", "svid-ca"));
         known.addAll(JWT_KEYS);
         String name = fields.only(known.toArray(String[]::new)).text("name", "");
-        fields.check(Kind.NAME.allowed().test(name), "name", "is " + PrintableText.of(name), Kind.NAME.range());
+        fields.check(SettingType.NAME.allowed().test(name), "name", "is " + PrintableText.of(name), SettingType.NAME.range());
         String domain = fields.text("trust-domain", "");
         fields.check(
                 domain.isEmpty() || TRUST_DOMAIN.matcher(domain).matches(),
@@ -138,7 +140,7 @@ final class ProvidersFile {
         }
         return new IdentityProvider.Jwt(
                 issuer,
-                fields.texts("audience"),
+                fields.strings("audience"),
                 new IdentityProvider.Keys(keys, path(fields, "ca"), path(fields, "token-file")),
                 fields.text("subject-claim", "sub"));
     }
@@ -147,14 +149,14 @@ final class ProvidersFile {
         fields.only("subject", "group", "claims", "roles");
         List<RoleRule.Condition> conditions = new ArrayList<>();
         if (fields.has("subject")) {
-            conditions.add(new RoleRule.Condition(subjectClaim, fields.texts("subject")));
+            conditions.add(new RoleRule.Condition(subjectClaim, fields.strings("subject")));
         }
         if (fields.has("group")) {
-            conditions.add(new RoleRule.Condition(groupsClaim, fields.texts("group")));
+            conditions.add(new RoleRule.Condition(groupsClaim, fields.strings("group")));
         }
         if (fields.has("claims")) {
             YamlFields claims = fields.mapping("claims");
-            claims.keys().forEach(claim -> conditions.add(new RoleRule.Condition(claim, claims.texts(claim))));
+            claims.keys().forEach(claim -> conditions.add(new RoleRule.Condition(claim, claims.strings(claim))));
         }
         fields.check(
                 !conditions.isEmpty(),
@@ -164,7 +166,7 @@ final class ProvidersFile {
         fields.check(fields.has("roles"), "roles", "is missing", "the roles that this rule gives");
         return new RoleRule(
                 List.copyOf(conditions),
-                fields.texts("roles").stream().map(role -> role(fields, role)).toList());
+                fields.strings("roles").stream().map(role -> role(fields, role)).toList());
     }
 
     private static RoleRule.Role role(YamlFields fields, String text) {

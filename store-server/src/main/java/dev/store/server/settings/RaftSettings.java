@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,35 +23,35 @@ public record RaftSettings(
         Duration electionTimeoutMax,
         String stepOver) {
 
-    static final Section SECTION = new Section("raft");
+    static final SettingsSection SECTION = new SettingsSection("raft");
     static final Setting<Endpoint> LISTEN = SECTION.setting(
             "listen", Endpoint.TYPE, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(
             "advertise",
-            Kind.optional(Endpoint.TYPE),
+            SettingType.optional(Endpoint.TYPE),
             "",
             "host:port at which other members reach the Raft port. Default: this node's entry in"
                     + " cluster.members, or else raft.listen.");
     private static final Setting<Duration> ELECTION_MIN = SECTION.setting(
             "election-timeout-min",
-            Kind.duration("100ms", "1m"),
+            SettingType.duration("100ms", "1m"),
             "1s",
             "Minimum time without contact from the leader before a follower starts an election. It"
                     + " should be much longer than a network round trip plus a JVM pause.");
     static final Setting<Duration> ELECTION_MAX = SECTION.setting(
             "election-timeout-max",
-            Kind.duration("120ms", "2m"),
+            SettingType.duration("120ms", "2m"),
             "2s",
             "Maximum time without contact from the leader before a follower starts an election. It must"
                     + " be at least 1.2 times the minimum, to avoid split votes.");
     private static final Setting<String> STEP_OVER = SECTION.setting(
             "step-over",
-            Kind.text("([0-9]{1,18}@[0-9]{1,18})?", "INDEX@TIME, as shown in a member's log"),
+            SettingType.text("([0-9]{1,18}@[0-9]{1,18})?", "INDEX@TIME, as shown in a member's log"),
             "",
             "Skip the commands of one log entry, to recover from an entry that crashes every member that"
                     + " applies it. Use the same value on all members. See docs/operations/troubleshooting.md.");
 
-    RaftSettings(Values values) {
+    RaftSettings(SettingValues values) {
         this(
                 values.get(LISTEN),
                 ClusterSettings.advertised(values, ADVERTISE, InitialMember::raft, LISTEN),

@@ -1,5 +1,8 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsCatalog;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +26,7 @@ public record ServerSettings(
         TracingSettings tracing,
         LogSettings log) {
 
-    static final Catalog CATALOG = new Catalog(List.of(
+    public static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(
             NodeSettings.SECTION,
             ClientSettings.SECTION,
             HttpSettings.SECTION,
@@ -42,7 +45,7 @@ public record ServerSettings(
             TracingSettings.SECTION,
             LogSettings.SECTION));
 
-    ServerSettings(Values values) {
+    ServerSettings(SettingValues values) {
         this(
                 new NodeSettings(values),
                 new ClientSettings(values),
@@ -62,14 +65,14 @@ public record ServerSettings(
                 new TracingSettings(values),
                 new LogSettings(values));
         // Invalid values were replaced by defaults, which could cause misleading errors in the checks across sections.
-        if (values.sound()) {
+        if (values.allValid()) {
             checkPorts(values);
-            checkPatience(values);
+            checkProposeTimeout(values);
             checkMembers(values);
         }
     }
 
-    private void checkPorts(Values values) {
+    private void checkPorts(SettingValues values) {
         values.check(
                 client.listen().port() == 0 || !client.listen().equals(raft.listen()),
                 RaftSettings.LISTEN,
@@ -86,7 +89,7 @@ public record ServerSettings(
                 "an address other than http.listen");
     }
 
-    private void checkApart(Values values, Setting<?> setting, Optional<Endpoint> listen) {
+    private void checkApart(SettingValues values, Setting<?> setting, Optional<Endpoint> listen) {
         listen.filter(own -> own.port() != 0)
                 .ifPresent(own -> values.check(
                         !own.equals(client.listen()) && !own.equals(raft.listen()),
@@ -98,7 +101,7 @@ public record ServerSettings(
     /**
      * The propose timeout must outlast an election, or every write during an election would have an unknown outcome.
      */
-    private void checkPatience(Values values) {
+    private void checkProposeTimeout(SettingValues values) {
         values.check(
                 peer.proposeTimeout().compareTo(raft.electionTimeoutMax()) > 0,
                 PeerSettings.PROPOSE_TIMEOUT,
@@ -106,7 +109,7 @@ public record ServerSettings(
                 "more than raft.election-timeout-max: " + values.text(RaftSettings.ELECTION_MAX));
     }
 
-    private void checkMembers(Values values) {
+    private void checkMembers(SettingValues values) {
         Optional<InitialMember> self = ClusterSettings.self(values);
         if (self.isPresent()) {
             checkListed(
@@ -125,7 +128,7 @@ public record ServerSettings(
         }
     }
 
-    private static void checkListed(Values values, Setting<?> setting, Endpoint own, Endpoint listed) {
+    private static void checkListed(SettingValues values, Setting<?> setting, Endpoint own, Endpoint listed) {
         values.check(own.equals(listed), setting, own, listed + " as in cluster.members");
     }
 }

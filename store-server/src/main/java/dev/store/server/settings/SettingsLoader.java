@@ -1,5 +1,8 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsErrors;
+
 /** Loads and validates settings from their sources, and reports all errors at once. */
 public final class SettingsLoader {
     private SettingsLoader() {}
@@ -10,8 +13,8 @@ public final class SettingsLoader {
      * @throws SettingsException with all problems
      */
     public static EffectiveSettings load(SettingsSources sources) {
-        Problems problems = new Problems();
-        Values values = sources.read(ServerSettings.CATALOG, problems);
+        SettingsErrors problems = new SettingsErrors();
+        SettingValues values = sources.read(ServerSettings.CATALOG, problems);
         ServerSettings settings = new ServerSettings(values);
         problems.throwIfAny(SettingsException::new);
         return new EffectiveSettings(settings, values);

@@ -1,6 +1,11 @@
 package dev.store.server.settings;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import dev.store.server.core.settings.RawValue;
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -16,9 +21,9 @@ public final class SettingsPrinter {
         return yaml(effective.values());
     }
 
-    static String yaml(Values values) {
+    public static String yaml(SettingValues values) {
         StringBuilder text = new StringBuilder();
-        for (Section section : values.catalog().sections()) {
+        for (SettingsSection section : values.catalog().sections()) {
             text.append(section.name()).append(":\n");
             for (Setting<?> setting : section.settings()) {
                 String value = values.text(setting);
@@ -26,7 +31,7 @@ public final class SettingsPrinter {
                 text.append("  ").append(section.keyOf(setting)).append(':');
                 if (setting.kind().list() && !value.isEmpty()) {
                     text.append(comment);
-                    Kind.items(value)
+                    SettingType.items(value)
                             .forEach(item ->
                                     text.append("    - ").append(yamlText(item)).append('\n'));
                 } else {
@@ -39,7 +44,7 @@ public final class SettingsPrinter {
 
     /** JSON: {@code {"node.name": {"value": "n1", "origin": "default"}, …}}. */
     public static String json(EffectiveSettings effective) {
-        Values values = effective.values();
+        SettingValues values = effective.values();
         return values.catalog().settings().stream()
                 .map(setting -> "  " + quoted(setting.name()) + ": {\"value\": " + quoted(values.text(setting))
                         + ", \"origin\": " + quoted(values.origin(setting)) + "}")
@@ -48,9 +53,9 @@ public final class SettingsPrinter {
 
     /** The explicitly set values on one line, for the log. */
     public static String settings(EffectiveSettings effective) {
-        Values values = effective.values();
+        SettingValues values = effective.values();
         return values.catalog().settings().stream()
-                .filter(setting -> !values.origin(setting).equals(GivenText.DEFAULT))
+                .filter(setting -> !values.origin(setting).equals(RawValue.DEFAULT))
                 .map(setting -> setting.name() + "=" + values.text(setting))
                 .collect(Collectors.joining(" "));
     }

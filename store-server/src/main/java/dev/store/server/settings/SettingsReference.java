@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingsCatalog;
+import dev.store.server.core.settings.SettingsSection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,11 +23,11 @@ public final class SettingsReference {
     public static boolean isSwitch(String name) {
         return ServerSettings.CATALOG
                 .find(name)
-                .filter(setting -> setting.kind().equals(Kind.SWITCH))
+                .filter(setting -> setting.kind().equals(SettingType.SWITCH))
                 .isPresent();
     }
 
-    static List<String> flags(Catalog catalog) {
+    public static List<String> flags(SettingsCatalog catalog) {
         List<String> lines = new ArrayList<>();
         for (Setting<?> setting : catalog.settings()) {
             String value = setting.defaultText().isEmpty() ? "" : " [" + setting.defaultText() + "]";
@@ -37,9 +41,9 @@ public final class SettingsReference {
     }
 
     /** The tables of docs/reference/settings.md. */
-    static String markdown(Catalog catalog) {
+    public static String markdown(SettingsCatalog catalog) {
         StringBuilder text = new StringBuilder();
-        for (Section section : catalog.sections()) {
+        for (SettingsSection section : catalog.sections()) {
             text.append("\n### ").append(section.name()).append("\n\n");
             text.append("| key | value | default | environment | meaning |\n|---|---|---|---|---|\n");
             for (Setting<?> setting : section.settings()) {

@@ -1,5 +1,11 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.RawValue;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsCatalog;
+import dev.store.server.core.settings.SettingsErrors;
+import dev.store.server.core.settings.SettingsFile;
+import dev.store.server.core.settings.Suggestion;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,24 +47,24 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
     }
 
     /** Merges the sources into the effective raw value of each setting. */
-    Values read(Catalog catalog, Problems problems) {
-        Map<String, GivenText> given = new LinkedHashMap<>();
+    public SettingValues read(SettingsCatalog catalog, SettingsErrors problems) {
+        Map<String, RawValue> given = new LinkedHashMap<>();
         if (file != null) {
             given.putAll(SettingsFile.read(catalog, file, problems));
         }
         given.putAll(fromEnvironment(catalog, problems));
         flags.forEach((name, text) -> {
             if (catalog.find(name).isPresent()) {
-                given.put(name, new GivenText(text, "--" + name));
+                given.put(name, new RawValue(text, "--" + name));
             } else {
                 problems.add("--" + name + ": unknown flag"
                         + Suggestion.forName(name, catalog.names()).replace("mean ", "mean --"));
             }
         });
-        return new Values(catalog, given, problems);
+        return new SettingValues(catalog, given, problems);
     }
 
-    private Map<String, GivenText> fromEnvironment(Catalog catalog, Problems problems) {
+    private Map<String, RawValue> fromEnvironment(SettingsCatalog catalog, SettingsErrors problems) {
         Map<String, String> names = new LinkedHashMap<>();
         catalog.settings().forEach(setting -> names.put(setting.environmentName(), setting.name()));
         // Other Store programs have their own variables (STORE_ENDPOINTS), so only those named after a section belong
@@ -66,11 +72,11 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
         List<String> prefixes = catalog.sections().stream()
                 .map(section -> "STORE_" + section.name().toUpperCase(Locale.ROOT) + "_")
                 .toList();
-        Map<String, GivenText> given = new LinkedHashMap<>();
+        Map<String, RawValue> given = new LinkedHashMap<>();
         new TreeMap<>(environment).forEach((variable, text) -> {
             String name = names.get(variable);
             if (name != null) {
-                given.put(name, new GivenText(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
+                given.put(name, new RawValue(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
             } else if (prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text)) {
                 problems.add(
                         variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));

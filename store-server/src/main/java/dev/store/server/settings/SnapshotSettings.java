@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 
 /**
@@ -11,30 +15,30 @@ import java.time.Duration;
  * @param keepLogBytes the maximum size of those entries
  */
 public record SnapshotSettings(long logBytes, Duration interval, long keepLogEntries, long keepLogBytes) {
-    static final Section SECTION = new Section("snapshot");
+    static final SettingsSection SECTION = new SettingsSection("snapshot");
     private static final Setting<Long> LOG_BYTES = SECTION.setting(
             "log-bytes",
-            Kind.size("1MiB", "64GiB"),
+            SettingType.size("1MiB", "64GiB"),
             "128MiB",
             "A snapshot is taken when the log has grown by this much since the last one.");
     private static final Setting<Duration> INTERVAL = SECTION.setting(
             "interval",
-            Kind.duration("1s", "30d").or("0", "never"),
+            SettingType.duration("1s", "30d").or("0", "never"),
             "1h",
             "A snapshot is taken after this time if anything was applied since the last one.");
     private static final Setting<Integer> KEEP_ENTRIES = SECTION.setting(
             "keep-log-entries",
-            Kind.number(0, 10_000_000),
+            SettingType.number(0, 10_000_000),
             "10000",
             "Number of log entries to keep before a snapshot, so that a member that was down briefly can"
                     + " catch up without a snapshot.");
     private static final Setting<Long> KEEP_BYTES = SECTION.setting(
             "keep-log-bytes",
-            Kind.size("0", "1TiB"),
+            SettingType.size("0", "1TiB"),
             "256MiB",
             "Maximum size of those entries. More are kept only while a member is catching up.");
 
-    SnapshotSettings(Values values) {
+    SnapshotSettings(SettingValues values) {
         this(values.get(LOG_BYTES), values.get(INTERVAL), values.get(KEEP_ENTRIES), values.get(KEEP_BYTES));
     }
 }

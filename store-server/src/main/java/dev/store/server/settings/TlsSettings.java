@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,60 +30,60 @@ public record TlsSettings(
         Optional<Path> proxyCertificates,
         String memberName) {
 
-    static final Section SECTION = new Section("tls");
+    static final SettingsSection SECTION = new SettingsSection("tls");
     private static final Setting<String> MODE = SECTION.setting(
             "mode",
-            Kind.oneOf("off", "accept", "prefer", "require"),
+            SettingType.oneOf("off", "accept", "prefer", "require"),
             "off",
             "TLS on the client, Raft and HTTP ports; DNS is never encrypted. accept: both TLS and plain"
                     + " text are accepted. prefer: members also connect to each other with TLS. require: plain"
                     + " text is rejected. Take a running cluster through the modes in this order.");
     private static final Setting<Optional<Path>> CERTIFICATE = SECTION.setting(
             "certificate",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "PEM file with this node's certificate, followed by any intermediate certificates. This file"
                     + " and those of tls.key, tls.authorities and tls.revocations are checked every two seconds,"
                     + " and reloaded without a restart.");
     private static final Setting<Optional<Path>> KEY = SECTION.setting(
             "key",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "PEM file with the private key of that certificate. The key must not be encrypted.");
     private static final Setting<Optional<Path>> AUTHORITIES = SECTION.setting(
             "authorities",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "PEM file with the CAs that sign member and client certificates. It holds several during a"
                     + " CA rotation.");
     private static final Setting<Optional<Path>> REVOCATIONS = SECTION.setting(
             "revocations",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "PEM or DER file with certificate revocation lists (CRLs) of these CAs. Default: none.");
     private static final Setting<String> CLIENT_CERTIFICATES = SECTION.setting(
             "client-certificates",
-            Kind.oneOf("none", "optional", "require"),
+            SettingType.oneOf("none", "optional", "require"),
             "optional",
             "Whether TLS clients present a certificate (mutual TLS). A client that presents one is"
                     + " authenticated by the name in it.");
     private static final Setting<Optional<Path>> PROXY_CERTIFICATES = SECTION.setting(
             "proxy-certificates",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "Directory with certificates to distribute to Envoy: ca.pem, and USER.pem and USER-key.pem"
                     + " for the user that a proxy authenticates as. It is checked every two seconds. Requires"
                     + " tls.mode: require. Default: none.");
     private static final Setting<String> MEMBER_NAME = SECTION.setting(
             "member-name",
-            Kind.text(
+            SettingType.text(
                     "(?=.{1,253})[a-zA-Z0-9.-]*(\\{name\\})?[a-zA-Z0-9.-]*",
                     "a DNS name, in which {name} may stand for the member's name"),
             "{name}.member.store",
             "DNS name that marks a certificate as a member certificate. {name} stands for the member's"
                     + " node.name. Quote the value in YAML.");
 
-    TlsSettings(Values values) {
+    TlsSettings(SettingValues values) {
         this(
                 TlsMode.valueOf(values.get(MODE).toUpperCase(Locale.ROOT)),
                 values.get(CERTIFICATE),
@@ -110,12 +114,12 @@ public record TlsSettings(
     }
 
     /** Whether a client can authenticate with a certificate. */
-    static boolean asksForClientCertificates(Values values) {
+    static boolean asksForClientCertificates(SettingValues values) {
         return !values.text(MODE).equalsIgnoreCase("off")
                 && !values.text(CLIENT_CERTIFICATES).equalsIgnoreCase("none");
     }
 
-    private void checkFile(Values values, Setting<Optional<Path>> setting) {
+    private void checkFile(SettingValues values, Setting<Optional<Path>> setting) {
         values.check(
                 values.get(setting).isPresent(),
                 setting,

@@ -1,5 +1,9 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -11,27 +15,27 @@ import java.util.Optional;
  * @param headers a file with HTTP headers for the collector
  */
 public record TracingSettings(Optional<String> endpoint, double share, Optional<Path> headers) {
-    static final Section SECTION = new Section("tracing");
+    static final SettingsSection SECTION = new SettingsSection("tracing");
     private static final Setting<Optional<String>> ENDPOINT = SECTION.setting(
             "endpoint",
-            Kind.optional(Kind.text("https?://[^\\s/?#]+(/[^\\s?#]*)?", "http(s)://host:port")),
+            SettingType.optional(SettingType.text("https?://[^\\s/?#]+(/[^\\s?#]*)?", "http(s)://host:port")),
             "",
             "URL of the collector that receives spans by OTLP over HTTP, such as http://127.0.0.1:4318."
                     + " The path /v1/traces is appended. Empty: no tracing.");
     private static final Setting<Double> SHARE = SECTION.setting(
             "share",
-            Kind.share(),
+            SettingType.fraction(),
             "0.01",
             "Sampling ratio for calls without a traceparent header. For calls with that header, the"
                     + " header decides.");
     private static final Setting<Optional<Path>> HEADERS = SECTION.setting(
             "headers",
-            Kind.optional(Kind.FILE),
+            SettingType.optional(SettingType.FILE),
             "",
             "File with HTTP headers for the collector, such as a token, one NAME: VALUE per line."
                     + " Changes take effect without a restart.");
 
-    TracingSettings(Values values) {
+    TracingSettings(SettingValues values) {
         this(values.get(ENDPOINT), values.get(SHARE), values.get(HEADERS));
     }
 }

@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.core.settings.YamlFields;
 import dev.store.server.testing.Fuzz;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,8 +67,8 @@ class ProvidersFileFuzzTest {
     }
 
     @Test
-    void settingsNameTheFileAndRefuseSvidsWithoutTls(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("providers.yaml");
+    void settingsNameTheFileAndRefuseSvidsWithoutTls(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("providers.yaml");
         SettingsSources sources = new SettingsSources(null, Map.of(), Map.of("access.providers", file.toString()));
 
         assertThatThrownBy(() -> SettingsLoader.load(sources)).hasMessageContaining(file + ": cannot be read");

@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.store.server.core.settings.SettingType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests loading and validating the settings of a node. */
-class SettingsLoaderTest {
-    static final String WHOLE_FILE = """
+public class SettingsLoaderTest {
+    public static final String WHOLE_FILE = """
                 node:
                   name: a
                   data: /var/lib/store
@@ -100,10 +101,10 @@ class SettingsLoaderTest {
                 """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void defaultsMakeANodeOnLoopbackThatIsAClusterOfItsOwn() {
+    void theDefaultIsASingleNodeClusterOnLoopback() {
         ServerSettings settings = load(Map.of(), Map.of());
 
         assertThat(settings.node())
@@ -237,7 +238,7 @@ class SettingsLoaderTest {
     @Test
     void aFileInAnotherEncodingIsRefusedWithItsLine() throws IOException {
         Path file = Files.write(
-                folder.resolve("store.yaml"), "node:\n  data: /srv/zoë\n".getBytes(StandardCharsets.ISO_8859_1));
+                directory.resolve("store.yaml"), "node:\n  data: /srv/zoë\n".getBytes(StandardCharsets.ISO_8859_1));
 
         assertThat(problems(new SettingsSources(file, Map.of(), Map.of())))
                 .anySatisfy(p -> assertThat(p).contains(file + ": line 2: byte 0xeb (expected: UTF-8"));
@@ -278,14 +279,14 @@ class SettingsLoaderTest {
     }
 
     @Test
-    void changesAreWaitedForLongerThanAnElectionMayTake() {
+    void theProposeTimeoutMustExceedTheElectionTimeout() {
         Map<String, String> slow = Map.of("raft.election-timeout-min", "10s", "raft.election-timeout-max", "12s");
         assertThat(problems(new SettingsSources(null, Map.of(), slow)))
                 .containsExactly("peer.propose-timeout: 10s (expected: more than raft.election-timeout-max: 12s)");
     }
 
     @Test
-    void whatIsNoYamlIsReportedWithItsLine() throws IOException {
+    void invalidYamlIsReportedWithItsLine() throws IOException {
         Path file = file("node:\n  name: [\n");
 
         assertThat(problems(new SettingsSources(file, Map.of(), Map.of())))
@@ -328,7 +329,7 @@ class SettingsLoaderTest {
 
     @Test
     void aMissingFileIsReported() {
-        Path file = folder.resolve("absent.yaml");
+        Path file = directory.resolve("absent.yaml");
 
         assertThat(problems(new SettingsSources(file, Map.of(), Map.of())))
                 .containsExactly(file + ": cannot be read: java.nio.file.NoSuchFileException: " + file);
@@ -359,7 +360,7 @@ class SettingsLoaderTest {
     }
 
     @Test
-    void anAddressThatNobodyCanConnectToIsNotAdvertised() {
+    void aWildcardAddressCannotBeAdvertised() {
         assertThat(problems(new SettingsSources(null, Map.of(), Map.of("client.listen", "0.0.0.0:7400"))))
                 .singleElement()
                 .satisfies(p -> assertThat(p).startsWith("client.advertise: 0.0.0.0:7400 (expected: an address"));
@@ -401,13 +402,13 @@ class SettingsLoaderTest {
     @ParameterizedTest
     @CsvSource({"64MiB,67108864", "1.5MiB,1572864", "100KB,100000", "4 GiB,4294967296", "1048577,1048577"})
     void sizesHaveUnits(String text, long bytes) {
-        assertThat(Kind.size("0", "1TiB").parser().apply(text)).isEqualTo(bytes);
+        assertThat(SettingType.size("0", "1TiB").parser().apply(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @CsvSource({"250ms,250", "5s,5000", "2m,120000", "1.5h,5400000", "7d,604800000", "0,0"})
     void durationsHaveUnits(String text, long millis) {
-        assertThat(Kind.duration("0", "365d").parser().apply(text)).isEqualTo(Duration.ofMillis(millis));
+        assertThat(SettingType.duration("0", "365d").parser().apply(text)).isEqualTo(Duration.ofMillis(millis));
     }
 
     private static ServerSettings load(Map<String, String> environment, Map<String, String> flags) {
@@ -426,6 +427,6 @@ class SettingsLoaderTest {
     }
 
     private Path file(String text) throws IOException {
-        return Files.writeString(folder.resolve("store.yaml"), text);
+        return Files.writeString(directory.resolve("store.yaml"), text);
     }
 }

@@ -20,12 +20,12 @@ class SettingsPrinterTest {
             "dns.listen", "127.0.0.1:7403");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void whatIsPrintedAsYamlReadsBackAsTheSameConfiguration() throws IOException {
         EffectiveSettings effective = SettingsLoader.load(new SettingsSources(null, Map.of(), FLAGS));
-        Path file = Files.writeString(folder.resolve("store.yaml"), SettingsPrinter.yaml(effective));
+        Path file = Files.writeString(directory.resolve("store.yaml"), SettingsPrinter.yaml(effective));
 
         EffectiveSettings again = SettingsLoader.load(new SettingsSources(file, Map.of(), Map.of()));
 

@@ -2,6 +2,7 @@ package dev.store.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.core.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficValueMatch;
 import dev.store.server.core.records.WrittenScalar;
-import dev.store.server.settings.Suggestion;
+import dev.store.server.core.settings.Suggestion;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;

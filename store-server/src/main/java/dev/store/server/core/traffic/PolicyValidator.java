@@ -10,7 +10,7 @@ import dev.store.api.v1.TrafficRedirect;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
-import dev.store.server.settings.Suggestion;
+import dev.store.server.core.settings.Suggestion;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.store.api.v1.TrafficHeaders;
 import dev.store.api.v1.TrafficRateLimit;
 import dev.store.api.v1.TrafficRetry;
 import dev.store.api.v1.TrafficRules;
-import dev.store.server.settings.Suggestion;
+import dev.store.server.core.settings.Suggestion;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.Collection;

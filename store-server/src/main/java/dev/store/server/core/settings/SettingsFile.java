@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.files.FileAccess;
@@ -26,23 +26,23 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** Parses {@code store.yaml} into raw values with their line numbers. */
-final class SettingsFile {
+public final class SettingsFile {
     private static final int MAX_BYTES = 1 << 20;
     private static final Set<String> CONTEXTS_KEYS = Set.of("current", "contexts");
 
-    private final Catalog catalog;
+    private final SettingsCatalog catalog;
     private final String label;
-    private final Problems problems;
-    private final Map<String, GivenText> given = new LinkedHashMap<>();
+    private final SettingsErrors problems;
+    private final Map<String, RawValue> given = new LinkedHashMap<>();
 
-    private SettingsFile(Catalog catalog, String label, Problems problems) {
+    private SettingsFile(SettingsCatalog catalog, String label, SettingsErrors problems) {
         this.catalog = catalog;
         this.label = label;
         this.problems = problems;
     }
 
     /** Reads the settings of a file, and adds any errors to {@code problems}. */
-    static Map<String, GivenText> read(Catalog catalog, Path file, Problems problems) {
+    public static Map<String, RawValue> read(SettingsCatalog catalog, Path file, SettingsErrors problems) {
         SettingsFile reader = new SettingsFile(catalog, file.toString(), problems);
         try {
             long size = Files.size(file);
@@ -60,7 +60,7 @@ final class SettingsFile {
     }
 
     /** Returns whether a regular file has the top-level keys of the command line's contexts file, and no others. */
-    static boolean holdsContexts(Path file) {
+    public static boolean holdsContexts(Path file) {
         try {
             return Files.isRegularFile(file)
                     && compose(file.toString(), text(file)).orElse(null) instanceof MappingNode root
@@ -144,7 +144,7 @@ final class SettingsFile {
             problems.add(at(name) + ": unknown key " + path + Suggestion.forName(path, catalog.names()));
             return;
         }
-        GivenText before = given.put(path, new GivenText(text, at(name)));
+        RawValue before = given.put(path, new RawValue(text, at(name)));
         if (before != null) {
             problems.add(at(name) + ": " + path + ": set twice (first at " + before.origin() + ")");
         }

@@ -1,10 +1,15 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.text.HostPorts;
 import dev.store.api.text.SizeText;
 import dev.store.api.text.TimeText;
+import dev.store.server.settings.AddressRange;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.InitialMember;
+import dev.store.server.settings.SettingsException;
+import dev.store.server.settings.SettingsLoaderTest;
 import dev.store.server.testing.Fuzz;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fuzzes the settings parsers. Any input must be accepted, or rejected with the expected form, and quickly. */
 class SettingsFuzzTest {
     @Test
-    void filesAreTakenOrRefused(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("store.yaml");
+    void filesAreTakenOrRefused(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("store.yaml");
         Fuzz.damage(List.of(SettingsLoaderTest.WHOLE_FILE), text -> {
             Files.write(file, text.getBytes(StandardCharsets.UTF_8));
-            Problems problems = new Problems();
-            SettingsFile.read(new Catalog(List.of()), file, problems);
+            SettingsErrors problems = new SettingsErrors();
+            SettingsFile.read(new SettingsCatalog(List.of()), file, problems);
             try {
                 problems.throwIfAny(SettingsException::new);
             } catch (SettingsException e) {

@@ -1,9 +1,9 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import java.util.Locale;
 
 /**
- * The declaration of one setting in its {@link Section}. The flag, environment variable, help text,
+ * The declaration of one setting in its {@link SettingsSection}. The flag, environment variable, help text,
  * docs/reference/settings.md, validation and error messages are all derived from it.
  *
  * @param name the dotted name, as in the file and after {@code --}
@@ -11,9 +11,9 @@ import java.util.Locale;
  * @param defaultText the default value; empty if the default is derived from other settings
  * @param meaning a short description, which does not repeat the type or bounds
  */
-record Setting<T>(String name, Kind<T> kind, String defaultText, String meaning) {
+public record Setting<T>(String name, SettingType<T> kind, String defaultText, String meaning) {
     /** The name of the environment variable that sets it. */
-    String environmentName() {
+    public String environmentName() {
         return "STORE_" + name.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
     }
 }

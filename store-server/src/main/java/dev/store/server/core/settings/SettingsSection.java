@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,11 +7,11 @@ import java.util.List;
  * One section of {@code store.yaml}. The record that holds the section's values declares its settings here, as
  * constants.
  */
-final class Section {
+public final class SettingsSection {
     private final String name;
     private final List<Setting<?>> settings = new ArrayList<>();
 
-    Section(String name) {
+    public SettingsSection(String name) {
         this.name = name;
     }
 
@@ -20,22 +20,22 @@ final class Section {
      *
      * @param key its name within the section
      */
-    <T> Setting<T> setting(String key, Kind<T> kind, String defaultText, String meaning) {
+    public <T> Setting<T> setting(String key, SettingType<T> kind, String defaultText, String meaning) {
         Setting<T> setting = new Setting<>(name + "." + key, kind, defaultText, meaning);
         settings.add(setting);
         return setting;
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
     /** The name of a setting within this section. */
-    String keyOf(Setting<?> setting) {
+    public String keyOf(Setting<?> setting) {
         return setting.name().substring(name.length() + 1);
     }
 
-    List<Setting<?>> settings() {
+    public List<Setting<?>> settings() {
         return List.copyOf(settings);
     }
 }

@@ -1,8 +1,14 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.store.server.settings.AddressRange;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.SettingsException;
+import dev.store.server.settings.SettingsPrinter;
+import dev.store.server.settings.SettingsReference;
+import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +20,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that declaring a setting of any type is enough to get its parsing, errors, help and documentation. */
-class SectionTest {
-    private static final Catalog CATALOG = new Catalog(List.of(Sample.SECTION));
+class SettingsSectionTest {
+    private static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(Sample.SECTION));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     record Sample(
             String name,
-            Path folder,
+            Path directory,
             String colour,
             int number,
             long count,
@@ -33,29 +39,29 @@ class SectionTest {
             boolean on,
             List<AddressRange> from) {
 
-        static final Section SECTION = new Section("sample");
-        static final Setting<String> NAME = SECTION.setting("name", Kind.NAME, "a", "Its name.");
-        static final Setting<Path> FOLDER = SECTION.setting("folder", Kind.FOLDER, "here", "Its folder.");
+        static final SettingsSection SECTION = new SettingsSection("sample");
+        static final Setting<String> NAME = SECTION.setting("name", SettingType.NAME, "a", "Its name.");
+        static final Setting<Path> DIRECTORY = SECTION.setting("folder", SettingType.DIRECTORY, "here", "Its folder.");
         static final Setting<String> COLOUR =
-                SECTION.setting("colour", Kind.oneOf("red", "blue"), "red", "Its colour.");
-        static final Setting<Integer> NUMBER = SECTION.setting("number", Kind.number(1, 9), "5", "A digit.");
+                SECTION.setting("colour", SettingType.oneOf("red", "blue"), "red", "Its colour.");
+        static final Setting<Integer> NUMBER = SECTION.setting("number", SettingType.number(1, 9), "5", "A digit.");
         static final Setting<Long> COUNT =
-                SECTION.setting("count", Kind.atLeast(10).or("0", "none"), "0", "How many there are.");
-        static final Setting<Long> SIZE = SECTION.setting("size", Kind.size("1KiB", "1MiB"), "4KiB", "How large.");
+                SECTION.setting("count", SettingType.atLeast(10).or("0", "none"), "0", "How many there are.");
+        static final Setting<Long> SIZE = SECTION.setting("size", SettingType.size("1KiB", "1MiB"), "4KiB", "How large.");
         static final Setting<Duration> PAUSE =
-                SECTION.setting("the-pause", Kind.duration("1s", "1h"), "1m", "How long.");
+                SECTION.setting("the-pause", SettingType.duration("1s", "1h"), "1m", "How long.");
         static final Setting<Endpoint> LISTEN =
                 SECTION.setting("listen", Endpoint.TYPE, "127.0.0.1:1", "Where it listens.");
         static final Setting<Optional<Endpoint>> OTHER =
-                SECTION.setting("other", Kind.optional(Endpoint.TYPE), "", "Another place.");
-        static final Setting<Boolean> ON = SECTION.setting("on", Kind.SWITCH, "false", "Whether it is on.");
+                SECTION.setting("other", SettingType.optional(Endpoint.TYPE), "", "Another place.");
+        static final Setting<Boolean> ON = SECTION.setting("on", SettingType.SWITCH, "false", "Whether it is on.");
         static final Setting<List<AddressRange>> FROM =
-                SECTION.setting("from", Kind.listOf("ranges", AddressRange::parse), "", "Who may come.");
+                SECTION.setting("from", SettingType.listOf("ranges", AddressRange::parse), "", "Who may come.");
 
-        Sample(Values values) {
+        Sample(SettingValues values) {
             this(
                     values.get(NAME),
-                    values.get(FOLDER),
+                    values.get(DIRECTORY),
                     values.get(COLOUR),
                     values.get(NUMBER),
                     values.get(COUNT),
@@ -146,20 +152,20 @@ class SectionTest {
                 .contains("### sample\n")
                 .contains("| `sample.the-pause` | duration: 1s to 1h | `1m` | `STORE_SAMPLE_THE_PAUSE` | How long. |\n")
                 .contains("| `sample.count` | number: at least 10, or 0 for none | `0` |");
-        Values values = new SettingsSources(null, Map.of(), Map.of("sample.number", "6")).read(CATALOG, new Problems());
+        SettingValues values = new SettingsSources(null, Map.of(), Map.of("sample.number", "6")).read(CATALOG, new SettingsErrors());
         assertThat(SettingsPrinter.yaml(values))
                 .startsWith("sample:\n  name: a  # default\n")
                 .contains("  number: 6  # --sample.number\n");
     }
 
     private static Sample read(SettingsSources sources) {
-        Problems problems = new Problems();
+        SettingsErrors problems = new SettingsErrors();
         Sample sample = new Sample(sources.read(CATALOG, problems));
         problems.throwIfAny(SettingsException::new);
         return sample;
     }
 
     private Path file(String text) throws IOException {
-        return Files.writeString(folder.resolve("store.yaml"), text);
+        return Files.writeString(directory.resolve("store.yaml"), text);
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import dev.store.api.internal.EditDistance;
 import java.util.Collection;

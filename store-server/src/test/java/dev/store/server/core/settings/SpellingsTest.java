@@ -1,8 +1,11 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.SettingsException;
+import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,17 +19,17 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** Tests the accepted spellings of durations, sizes and addresses in settings. */
 class SpellingsTest {
-    private static final Section SECTION = new Section("typed");
-    private static final Setting<Duration> TIME = SECTION.setting("time", Kind.duration("0", "365d"), "0", "");
-    private static final Setting<Long> SIZE = SECTION.setting("size", Kind.size("0", "1TiB"), "0", "");
+    private static final SettingsSection SECTION = new SettingsSection("typed");
+    private static final Setting<Duration> TIME = SECTION.setting("time", SettingType.duration("0", "365d"), "0", "");
+    private static final Setting<Long> SIZE = SECTION.setting("size", SettingType.size("0", "1TiB"), "0", "");
     private static final Setting<Endpoint> ADDRESS = SECTION.setting("address", Endpoint.TYPE, "a:1", "");
-    private static final Setting<Boolean> TRUTH = SECTION.setting("truth", Kind.SWITCH, "false", "");
+    private static final Setting<Boolean> TRUTH = SECTION.setting("truth", SettingType.SWITCH, "false", "");
     private static final Setting<List<String>> LIST =
-            SECTION.setting("list", Kind.listOf("words", Function.identity()), "", "");
-    private static final Catalog CATALOG = new Catalog(List.of(SECTION));
+            SECTION.setting("list", SettingType.listOf("words", Function.identity()), "", "");
+    private static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(SECTION));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /**
      * The same table is used to test the Java client, configuration contents, and the options and environment of
@@ -34,11 +37,11 @@ class SpellingsTest {
      */
     @ParameterizedTest
     @CsvFileSource(files = "../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
-    void fileEnvironmentAndFlagsReadValuesAsEverybodyDoes(String kind, String typed, String meaning)
+    void fileEnvironmentAndFlagsAcceptTheCommonSpellings(String kind, String typed, String meaning)
             throws IOException {
         String text = typed.replace("\\n", "\n");
         String yaml = "typed:\n  " + kind + ": \"" + typed.replace("\"", "\\\"") + "\"\n";
-        Path file = Files.writeString(folder.resolve("store.yaml"), yaml);
+        Path file = Files.writeString(directory.resolve("store.yaml"), yaml);
 
         for (SettingsSources way : List.of(
                 new SettingsSources(file, Map.of(), Map.of()),
@@ -54,8 +57,8 @@ class SpellingsTest {
     }
 
     private static String read(String kind, SettingsSources way) {
-        Problems problems = new Problems();
-        Values values = way.read(CATALOG, problems);
+        SettingsErrors problems = new SettingsErrors();
+        SettingValues values = way.read(CATALOG, problems);
         String value =
                 switch (kind) {
                     case "time" -> String.valueOf(values.get(TIME).toMillis());

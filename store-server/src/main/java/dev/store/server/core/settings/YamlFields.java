@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import dev.store.api.text.PrintableText;
 import java.util.LinkedHashMap;
@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Strict access to the fields of one YAML mapping. Every error is an {@link Invalid} that names its line. */
-final class YamlFields {
+public final class YamlFields {
     private static final int MAX_TEXT = 1_000;
     private static final int MAX_ITEMS = 1_000;
 
@@ -21,22 +21,22 @@ final class YamlFields {
     private final Map<String, Node> fields = new LinkedHashMap<>();
 
     /** An error in the file. */
-    static final class Invalid extends RuntimeException {
+    public static final class Invalid extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final String expected;
 
-        Invalid(String problem, String expected) {
+        public Invalid(String problem, String expected) {
             super(problem);
             this.expected = expected;
         }
 
-        String expected() {
+        public String expected() {
             return expected;
         }
     }
 
-    YamlFields(Node node) {
+    public YamlFields(Node node) {
         this.mapping = node;
         if (!(node instanceof MappingNode entries)) {
             throw invalid(node, "not a mapping", "lines of the form key: value");
@@ -50,7 +50,7 @@ final class YamlFields {
     }
 
     /** Rejects all other keys, because ignoring a misspelled condition would widen a rule. */
-    YamlFields only(String... known) {
+    public YamlFields only(String... known) {
         for (String key : fields.keySet()) {
             if (!List.of(known).contains(key)) {
                 throw invalid(node(key), "unknown key " + PrintableText.of(key), "one of " + String.join(", ", known));
@@ -59,21 +59,21 @@ final class YamlFields {
         return this;
     }
 
-    Set<String> keys() {
+    public Set<String> keys() {
         return fields.keySet();
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         return fields.containsKey(key);
     }
 
     /** The value of a key, which is never empty, or the default if the key is absent. */
-    String text(String key, String absent) {
+    public String text(String key, String absent) {
         return has(key) ? text(key, node(key)) : absent;
     }
 
     /** One value or a non-empty list of values; an empty list if the key is absent. */
-    List<String> texts(String key) {
+    public List<String> strings(String key) {
         if (!has(key)) {
             return List.of();
         }
@@ -82,17 +82,17 @@ final class YamlFields {
         return values.stream().map(value -> text(key, value)).toList();
     }
 
-    YamlFields mapping(String key) {
+    public YamlFields mapping(String key) {
         return new YamlFields(node(key));
     }
 
     /** A list of mappings; empty if the key is absent. */
-    List<YamlFields> mappings(String key) {
+    public List<YamlFields> mappings(String key) {
         return has(key) ? items(key).stream().map(YamlFields::new).toList() : List.of();
     }
 
     /** Fails at the line of a key, or at that of the mapping if the key is absent. */
-    void check(boolean valid, String key, String problem, String expected) {
+    public void check(boolean valid, String key, String problem, String expected) {
         if (!valid) {
             throw invalid(node(key), key + " " + problem, expected);
         }

@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 /**
  * The raw value that a source gives for a setting.
@@ -7,6 +7,6 @@ package dev.store.server.settings;
  * @param origin its source, for display: {@code default}, {@code store.yaml:3}, {@code STORE_NODE_NAME} or
  *     {@code --node.name}
  */
-record GivenText(String text, String origin) {
-    static final String DEFAULT = "default";
+public record RawValue(String text, String origin) {
+    public static final String DEFAULT = "default";
 }

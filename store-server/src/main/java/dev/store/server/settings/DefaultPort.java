@@ -1,5 +1,6 @@
 package dev.store.server.settings;
 
+import dev.store.server.core.settings.SettingValues;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -8,17 +9,17 @@ import java.util.stream.Stream;
  * Computes the default address of the HTTP and DNS ports: on loopback, at a fixed offset from the client port, unless a
  * member of the cluster needs that port.
  */
-final class UnaskedPort {
-    private UnaskedPort() {}
+final class DefaultPort {
+    private DefaultPort() {}
 
     /**
      * Returns the default address, or empty if there is none.
      *
-     * @param places the offset from the client port; each node of a local cluster has ten ports
+     * @param offset the offset from the client port; each node of a local cluster has ten ports
      */
-    static Optional<Endpoint> above(Values values, int places) {
+    static Optional<Endpoint> above(SettingValues values, int offset) {
         int clients = values.get(ClientSettings.LISTEN).port();
-        int port = clients + places;
+        int port = clients + offset;
         // Leave the ports free that other members on this machine may open later.
         IntStream taken = Stream.concat(
                         Stream.of(values.get(RaftSettings.LISTEN)),

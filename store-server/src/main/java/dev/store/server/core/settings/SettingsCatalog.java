@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import java.util.List;
 import java.util.Optional;
@@ -8,22 +8,22 @@ import java.util.Optional;
  *
  * @param sections in the order in which help and documentation list them
  */
-record Catalog(List<Section> sections) {
-    Catalog {
+public record SettingsCatalog(List<SettingsSection> sections) {
+    public SettingsCatalog {
         sections = List.copyOf(sections);
     }
 
-    List<Setting<?>> settings() {
+    public List<Setting<?>> settings() {
         return sections.stream()
                 .<Setting<?>>flatMap(section -> section.settings().stream())
                 .toList();
     }
 
-    List<String> names() {
+    public List<String> names() {
         return settings().stream().map(Setting::name).toList();
     }
 
-    Optional<Setting<?>> find(String name) {
+    public Optional<Setting<?>> find(String name) {
         return settings().stream()
                 .filter(setting -> setting.name().equals(name))
                 .findFirst();

@@ -1,7 +1,8 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.settings.ServerSettings;
 import dev.store.server.testing.Released;
 import java.util.Set;
 import java.util.stream.Collectors;

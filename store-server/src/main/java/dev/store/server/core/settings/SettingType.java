@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import dev.store.api.Limits;
 import dev.store.api.text.ListText;
@@ -25,35 +25,35 @@ import org.jspecify.annotations.Nullable;
  * @param range describes those bounds; empty if there are none
  * @param list whether a YAML sequence is allowed; its items are joined with commas
  */
-record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, String range, boolean list) {
+public record SettingType<T>(String label, Function<String, T> parser, Predicate<T> allowed, String range, boolean list) {
     /** The name of a node or a cluster. */
-    static final Kind<String> NAME = text(
+    public static final SettingType<String> NAME = text(
             "[a-z0-9][a-z0-9-]{0," + (Limits.NAME_CHARACTERS - 1) + "}",
             "1 to " + Limits.NAME_CHARACTERS + " characters of a-z, 0-9 and '-', starting with a letter or digit");
 
-    static final Kind<Path> FOLDER = any("text", text -> path(text, "a directory"));
-    static final Kind<Path> FILE = any("text", text -> path(text, "a file"));
-    static final Kind<Boolean> SWITCH = any("true or false", text -> read(text, Kind::truth, "true or false"));
-    static final Kind<UUID> ID = any(
-            "text", text -> read(text, Kind::id, "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8, or nothing"));
+    public static final SettingType<Path> DIRECTORY = any("text", text -> path(text, "a directory"));
+    public static final SettingType<Path> FILE = any("text", text -> path(text, "a file"));
+    public static final SettingType<Boolean> SWITCH = any("true or false", text -> read(text, SettingType::parseBoolean, "true or false"));
+    public static final SettingType<UUID> ID = any(
+            "text", text -> read(text, SettingType::id, "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8, or nothing"));
 
     private static final Pattern AROUND_SIGN = Pattern.compile("(?<!\\s)\\s*+([=/])\\s*+");
 
     /** A string that matches a regular expression. */
-    static Kind<String> text(String pattern, String range) {
-        return new Kind<>("text", Function.identity(), Pattern.compile(pattern).asMatchPredicate(), range, false);
+    public static SettingType<String> text(String pattern, String range) {
+        return new SettingType<>("text", Function.identity(), Pattern.compile(pattern).asMatchPredicate(), range, false);
     }
 
     /** One of a few words, in any letter case. */
-    static Kind<String> oneOf(String... words) {
+    public static SettingType<String> oneOf(String... words) {
         List<String> known = List.of(words);
-        return new Kind<>(
+        return new SettingType<>(
                 "text", text -> text.toLowerCase(Locale.ROOT), known::contains, String.join(", ", known), false);
     }
 
-    static Kind<Integer> number(int least, int most) {
+    public static SettingType<Integer> number(int least, int most) {
         String range = least + " to " + most;
-        return new Kind<>(
+        return new SettingType<>(
                 "number",
                 text -> read(text, Integer::valueOf, "a whole number, " + range),
                 value -> value >= least && value <= most,
@@ -62,8 +62,8 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
     }
 
     /** A number without an upper bound. */
-    static Kind<Long> atLeast(long least) {
-        return new Kind<>(
+    public static SettingType<Long> atLeast(long least) {
+        return new SettingType<>(
                 "number",
                 text -> read(text, Long::valueOf, "a whole number"),
                 value -> value >= least,
@@ -72,8 +72,8 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
     }
 
     /** A fraction from 0 to 1. */
-    static Kind<Double> share() {
-        return new Kind<>(
+    public static SettingType<Double> fraction() {
+        return new SettingType<>(
                 "number",
                 text -> read(text, Double::valueOf, "a number, 0 to 1"),
                 value -> value >= 0 && value <= 1,
@@ -81,28 +81,28 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
                 false);
     }
 
-    static Kind<Long> size(String least, String most) {
+    public static SettingType<Long> size(String least, String most) {
         return between("size", text -> read(text, SizeText::parse, SizeText.EXPECTED), least, most);
     }
 
-    static Kind<Duration> duration(String least, String most) {
+    public static SettingType<Duration> duration(String least, String most) {
         return between("duration", text -> read(text, TimeText::parse, TimeText.EXPECTED), least, most);
     }
 
     /** A comma-separated list, or a YAML sequence. */
-    static <T> Kind<List<T>> listOf(String items, Function<String, T> parser) {
-        return new Kind<>(
+    public static <T> SettingType<List<T>> listOf(String items, Function<String, T> parser) {
+        return new SettingType<>(
                 "list of " + items, text -> items(text).stream().map(parser).toList(), value -> true, "", true);
     }
 
     /** Splits a list into items. Blanks around {@code =} and {@code /} do not separate items. */
-    static List<String> items(String list) {
+    public static List<String> items(String list) {
         return ListText.words(AROUND_SIGN.matcher(list).replaceAll("$1"));
     }
 
     /** A value that may be empty, for example because the default is derived from other settings. */
-    static <T> Kind<Optional<T>> optional(Kind<T> kind) {
-        return new Kind<>(
+    public static <T> SettingType<Optional<T>> optional(SettingType<T> kind) {
+        return new SettingType<>(
                 "text",
                 text -> text.isEmpty()
                         ? Optional.empty()
@@ -113,21 +113,21 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
     }
 
     /** Returns this type with one more allowed value, which is outside its bounds and has a special meaning. */
-    Kind<T> or(String text, String meaning) {
+    public SettingType<T> or(String text, String meaning) {
         T value = parser.apply(text);
-        return new Kind<>(label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
+        return new SettingType<>(label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
     }
 
     /** A type that allows every value that its parser accepts. */
-    static <T> Kind<T> any(String label, Function<String, T> parser) {
-        return new Kind<>(label, parser, value -> true, "", false);
+    public static <T> SettingType<T> any(String label, Function<String, T> parser) {
+        return new SettingType<>(label, parser, value -> true, "", false);
     }
 
-    private static <T extends Comparable<T>> Kind<T> between(
+    private static <T extends Comparable<T>> SettingType<T> between(
             String label, Function<String, T> parser, String least, String most) {
         T low = parser.apply(least);
         T high = parser.apply(most);
-        return new Kind<>(
+        return new SettingType<>(
                 label,
                 parser,
                 value -> value.compareTo(low) >= 0 && value.compareTo(high) <= 0,
@@ -148,7 +148,7 @@ record Kind<T>(String label, Function<String, T> parser, Predicate<T> allowed, S
         throw new IllegalArgumentException(expected);
     }
 
-    private static @Nullable Boolean truth(String text) {
+    private static @Nullable Boolean parseBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;

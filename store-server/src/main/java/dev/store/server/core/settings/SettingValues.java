@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -6,26 +6,26 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The effective raw value of each setting. It parses the values on demand, and records their errors. */
-final class Values {
-    private final Catalog catalog;
-    private final Map<String, GivenText> given;
-    private final Problems problems;
-    private boolean sound = true;
+public final class SettingValues {
+    private final SettingsCatalog catalog;
+    private final Map<String, RawValue> given;
+    private final SettingsErrors problems;
+    private boolean allValid = true;
 
-    Values(Catalog catalog, Map<String, GivenText> given, Problems problems) {
+    public SettingValues(SettingsCatalog catalog, Map<String, RawValue> given, SettingsErrors problems) {
         this.catalog = catalog;
         this.given = new LinkedHashMap<>(given);
         this.problems = problems;
     }
 
     /** The declarations of the settings. */
-    Catalog catalog() {
+    public SettingsCatalog catalog() {
         return catalog;
     }
 
     /** Parses a setting. If the value is invalid, records the error and returns the default. */
-    <T> T get(Setting<T> setting) {
-        Kind<T> kind = setting.kind();
+    public <T> T get(Setting<T> setting) {
+        SettingType<T> kind = setting.kind();
         String text = text(setting);
         try {
             T value = kind.parser().apply(text);
@@ -42,55 +42,55 @@ final class Values {
     /**
      * Parses a setting, or derives its value if it is empty. The derived value is then shown in the printed settings.
      */
-    <T> T getOr(Setting<Optional<T>> setting, Supplier<T> derived) {
+    public <T> T getOr(Setting<Optional<T>> setting, Supplier<T> derived) {
         T value = get(setting).orElseGet(derived);
-        given.put(setting.name(), new GivenText(value.toString(), origin(setting)));
+        given.put(setting.name(), new RawValue(value.toString(), origin(setting)));
         return value;
     }
 
     /** Parses a setting that may be explicitly set to empty. The value is derived only if no source sets it. */
-    <T> Optional<T> getUnlessSet(Setting<Optional<T>> setting, Supplier<Optional<T>> derived) {
+    public <T> Optional<T> getUnlessSet(Setting<Optional<T>> setting, Supplier<Optional<T>> derived) {
         if (isSet(setting)) {
             return get(setting);
         }
         Optional<T> value = derived.get();
-        given.put(setting.name(), new GivenText(value.map(Object::toString).orElse(""), GivenText.DEFAULT));
+        given.put(setting.name(), new RawValue(value.map(Object::toString).orElse(""), RawValue.DEFAULT));
         return value;
     }
 
     /** Whether any source sets the setting. */
-    boolean isSet(Setting<?> setting) {
-        return !origin(setting).equals(GivenText.DEFAULT);
+    public boolean isSet(Setting<?> setting) {
+        return !origin(setting).equals(RawValue.DEFAULT);
     }
 
     /** Records an error unless {@code valid} is true. */
-    void check(boolean valid, Setting<?> setting, Object value, String expected) {
+    public void check(boolean valid, Setting<?> setting, Object value, String expected) {
         if (!valid) {
-            sound = false;
+            allValid = false;
             problems.add(place(setting) + ": " + value + " (expected: " + expected + ")");
         }
     }
 
     /** Whether all values so far are valid. */
-    boolean sound() {
-        return sound;
+    public boolean allValid() {
+        return allValid;
     }
 
     /** The effective raw value. */
-    String text(Setting<?> setting) {
-        GivenText text = given.get(setting.name());
+    public String text(Setting<?> setting) {
+        RawValue text = given.get(setting.name());
         return text == null ? setting.defaultText() : text.text().strip();
     }
 
     /** The source of the value: {@code default}, a file and line, a variable or a flag. */
-    String origin(Setting<?> setting) {
-        GivenText text = given.get(setting.name());
-        return text == null ? GivenText.DEFAULT : text.origin();
+    public String origin(Setting<?> setting) {
+        RawValue text = given.get(setting.name());
+        return text == null ? RawValue.DEFAULT : text.origin();
     }
 
     private String place(Setting<?> setting) {
         String origin = origin(setting);
-        if (origin.equals(GivenText.DEFAULT)) {
+        if (origin.equals(RawValue.DEFAULT)) {
             return setting.name();
         }
         return origin.equals("--" + setting.name()) ? origin : origin + ": " + setting.name();

@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.core.settings;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -7,16 +7,16 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Collects the errors in the settings, so that they can all be reported at once. */
-final class Problems {
+public final class SettingsErrors {
     private final Set<String> found = new LinkedHashSet<>();
 
     /** Adds an error. */
-    void add(String problem) {
+    public void add(String problem) {
         found.add(problem);
     }
 
     /** Throws the exception that the factory creates from the errors, if there are any. */
-    void throwIfAny(Function<List<String>, RuntimeException> factory) {
+    public void throwIfAny(Function<List<String>, RuntimeException> factory) {
         if (!found.isEmpty()) {
             throw factory.apply(new ArrayList<>(found));
         }
