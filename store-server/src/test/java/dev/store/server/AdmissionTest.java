@@ -23,7 +23,7 @@ import dev.store.api.v1.StatusRequest;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.core.grpc.ReadinessInterceptor;
-import dev.store.server.testing.SilentCall;
+import dev.store.server.testing.NoopServerCall;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.Metadata;
@@ -111,7 +111,7 @@ class AdmissionTest {
     }
 
     private static <Q, A> void call(ReadinessInterceptor admission, MethodDescriptor<Q, A> method, List<String> admitted) {
-        ServerCall<Q, A> call = new SilentCall<>(method);
+        ServerCall<Q, A> call = new NoopServerCall<>(method);
         var unused = admission.interceptCall(call, new Metadata(), (passed, headers) -> {
             admitted.add(passed.getMethodDescriptor().getFullMethodName());
             return new ServerCall.Listener<>() {};

@@ -27,7 +27,7 @@ class AdvertisedAddressTest {
     /** The advertised ports belong to the TCP proxies, so a member that tried to listen on one could not start. */
     @Test
     void membersListenOnOneRaftAddressAndAreReachedByAnother() throws IOException {
-        try (TestCluster cluster = TestCluster.startBehindForwarders(directory, 3)) {
+        try (TestCluster cluster = TestCluster.startBehindProxies(directory, 3)) {
             Node writer = cluster.follower();
             writer.kv()
                     .put(PutRequest.newBuilder()

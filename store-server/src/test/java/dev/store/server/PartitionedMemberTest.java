@@ -28,7 +28,7 @@ class PartitionedMemberTest {
 
     @Test
     void subscribersOfAllKindsSeeTheWritesOfTheMajority() throws IOException {
-        try (TestCluster cluster = TestCluster.startBehindForwarders(directory, 3)) {
+        try (TestCluster cluster = TestCluster.startBehindProxies(directory, 3)) {
             Node alone = cluster.follower();
             Node other = cluster.leader();
             Set<String> seen = ConcurrentHashMap.newKeySet();

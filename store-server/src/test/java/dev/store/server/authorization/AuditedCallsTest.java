@@ -20,8 +20,8 @@ import dev.store.api.v1.RevokeTokenRequest;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.testing.MadeUpRequest;
 import dev.store.server.testing.RawHttp;
+import dev.store.server.testing.SampleRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -142,7 +142,7 @@ class AuditedCallsTest {
                 .setPassword("canary-first")
                 .setNewPassword("canary-second")
                 .build());
-        http.answer("POST", "/v3/auth/authenticate", "anonymous", "{\"name\":\"alice\",\"password\":\"canary-x\"}");
+        http.response("POST", "/v3/auth/authenticate", "anonymous", "{\"name\":\"alice\",\"password\":\"canary-x\"}");
 
         List<JsonNode> lines = audited.newLines();
 
@@ -182,11 +182,11 @@ class AuditedCallsTest {
 
     @Test
     void deniedHttpRequestsNameTheirPrincipalInterfaceAndRoute() throws IOException {
-        http.answer("PUT", "/v1/kv/a?flags=1", "nobody", "x");
-        http.answer("GET", "/spring/app/default", "nobody", "");
-        http.answer("GET", "/eureka/apps", "nobody", "");
-        http.answer("POST", "/v3/kv/put", "nobody", "{\"key\":\"YQ==\"}");
-        http.answer("GET", "/metrics", "nobody", "");
+        http.response("PUT", "/v1/kv/a?flags=1", "nobody", "x");
+        http.response("GET", "/spring/app/default", "nobody", "");
+        http.response("GET", "/eureka/apps", "nobody", "");
+        http.response("POST", "/v3/kv/put", "nobody", "{\"key\":\"YQ==\"}");
+        http.response("GET", "/metrics", "nobody", "");
 
         assertThat(fields(audited.newLines(), "event", "principal", "interface", "method", "route")
                         .distinct())
@@ -200,12 +200,12 @@ class AuditedCallsTest {
 
     @Test
     void instancesRecordTheInterfaceThatRegisteredThem() throws IOException {
-        http.answer(
+        http.response(
                 "PUT",
                 "/v1/agent/service/register",
                 "writer",
                 "{\"Name\":\"shop\",\"ID\":\"one\",\"Address\":\"10.0.0.1\",\"Port\":80}");
-        http.answer(
+        http.response(
                 "POST",
                 "/eureka/apps/shop",
                 "writer",
@@ -295,7 +295,7 @@ class AuditedCallsTest {
                 },
                 new Metadata());
         call.request(1);
-        call.sendMessage(MadeUpRequest.about("made-up", ServedMethods.request(method)));
+        call.sendMessage(SampleRequest.about("made-up", ServedMethods.request(method)));
         call.halfClose();
         String text = outcome.join();
         call.cancel("the first response is enough", null);

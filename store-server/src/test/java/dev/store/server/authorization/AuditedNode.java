@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ final class AuditedNode implements AutoCloseable {
 
     private final Path file;
     private final TestCluster cluster;
-    private final TestRights permissions;
+    private final TestAccessControl permissions;
     private int markers;
     private int linesRead;
 
@@ -27,14 +27,14 @@ final class AuditedNode implements AutoCloseable {
         file = directory.resolve("audit.json");
         cluster = TestCluster.start(
                 directory.resolve("data"), 1, Map.of("audit.file", file.toString(), "audit.changes", "true"));
-        permissions = TestRights.enforce(node());
+        permissions = TestAccessControl.enforce(node());
     }
 
     TestCluster.Node node() {
         return cluster.node(0);
     }
 
-    TestRights permissions() {
+    TestAccessControl permissions() {
         return permissions;
     }
 

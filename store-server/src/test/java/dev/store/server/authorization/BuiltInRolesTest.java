@@ -53,8 +53,8 @@ import dev.store.api.v1.UnlockRequest;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import io.grpc.Channel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,7 @@ class BuiltInRolesTest extends OneNode {
 
     @BeforeEach
     void enforceAccessControl() {
-        TestRights permissions = TestRights.enforce(node())
+        TestAccessControl permissions = TestAccessControl.enforce(node())
                 .token("reader", "reader")
                 .token("writer", "writer")
                 .token("operator", "operator");

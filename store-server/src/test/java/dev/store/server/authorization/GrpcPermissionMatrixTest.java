@@ -8,10 +8,10 @@ import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.server.testing.CallerKinds;
-import dev.store.server.testing.MadeUpRequest;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
-import dev.store.server.testing.WhoMayCall;
+import dev.store.server.testing.PermissionMatrix;
+import dev.store.server.testing.SampleRequest;
+import dev.store.server.testing.TestAccessControl;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -24,21 +24,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tests that each gRPC method allows exactly the callers that {@link WhoMayCall} lists. */
+/** Tests that each gRPC method allows exactly the callers that {@link PermissionMatrix} lists. */
 class GrpcPermissionMatrixTest extends OneNode {
     private static final int TIMEOUT_SECONDS = 30;
 
-    private final WhoMayCall table = new WhoMayCall();
+    private final PermissionMatrix table = new PermissionMatrix();
 
     @Test
     void eachMethodAllowsTheCallersInTheTable() throws Exception {
-        TestRights permissions = TestRights.enforce(node());
+        TestAccessControl permissions = TestAccessControl.enforce(node());
         CallerKinds callers = new CallerKinds(permissions);
         List<String> wrong = new ArrayList<>();
         List<String> methods = new ArrayList<>();
 
         for (var method : ServedMethods.of(permissions.as("root"))) {
-            callers.takeAway();
+            callers.grantAndRevoke();
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
                 String name = caller + "-" + methods.size();
@@ -52,7 +52,7 @@ class GrpcPermissionMatrixTest extends OneNode {
                 permissions.enforce();
             }
             methods.add(method.getFullMethodName());
-            wrong.add(table.judge(method.getFullMethodName(), passed));
+            wrong.add(table.compare(method.getFullMethodName(), passed));
         }
 
         assertThat(wrong.stream().filter(line -> !line.isEmpty())).isEmpty();
@@ -99,7 +99,7 @@ class GrpcPermissionMatrixTest extends OneNode {
                 },
                 new Metadata());
         call.request(1);
-        call.sendMessage(MadeUpRequest.about(name, ServedMethods.request(method)));
+        call.sendMessage(SampleRequest.about(name, ServedMethods.request(method)));
         call.halfClose();
         boolean result = passed.join();
         call.cancel("answered", null);

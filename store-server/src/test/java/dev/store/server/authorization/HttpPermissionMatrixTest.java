@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.CallerKinds;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.PermissionMatrix;
 import dev.store.server.testing.RawHttp;
-import dev.store.server.testing.TestRights;
-import dev.store.server.testing.WhoMayCall;
+import dev.store.server.testing.TestAccessControl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,26 +14,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Tests that each HTTP route allows exactly the callers that {@link WhoMayCall} lists, however its path is spelled. */
+/** Tests that each HTTP route allows exactly the callers that {@link PermissionMatrix} lists, however its path is spelled. */
 class HttpPermissionMatrixTest extends OneNode {
-    private final WhoMayCall table = new WhoMayCall();
+    private final PermissionMatrix table = new PermissionMatrix();
     private final RawHttp http = new RawHttp(node());
 
     @Test
     void eachRouteAllowsTheCallersInTheTable() throws IOException {
-        CallerKinds callers = new CallerKinds(TestRights.enforce(node()));
+        CallerKinds callers = new CallerKinds(TestAccessControl.enforce(node()));
         List<String> wrong = new ArrayList<>();
 
         for (String path : paths()) {
-            if (table.isLookedAtElsewhere(path)) {
+            if (table.isTestedElsewhere(path)) {
                 continue;
             }
-            callers.takeAway();
+            callers.grantAndRevoke();
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
-                passed.add(RawHttp.passes(http.answer("GET", path, caller, "")));
+                passed.add(RawHttp.isAllowed(http.response("GET", path, caller, "")));
             }
-            wrong.add(table.judge(path, passed));
+            wrong.add(table.compare(path, passed));
         }
 
         assertThat(wrong).hasSizeGreaterThan(2);
@@ -42,7 +42,7 @@ class HttpPermissionMatrixTest extends OneNode {
 
     @Test
     void noOtherSpellingOfAPathBypassesAuthorization() throws IOException {
-        TestRights permissions = TestRights.enforce(node());
+        TestAccessControl permissions = TestAccessControl.enforce(node());
         assertThat(permissions).isNotNull();
         String range = "{\"key\":\"" + "YQ==" + "\"}";
 
@@ -58,7 +58,7 @@ class HttpPermissionMatrixTest extends OneNode {
                 "/v3/../metrics",
                 "/metrics?x=/health",
                 "http://other/metrics")) {
-            assertThat(http.answer("GET", path, CallerKinds.ANONYMOUS, ""))
+            assertThat(http.response("GET", path, CallerKinds.ANONYMOUS, ""))
                     .as(path)
                     .doesNotContain(" 200 ", "etcd_server");
         }
@@ -71,7 +71,7 @@ class HttpPermissionMatrixTest extends OneNode {
                 "/V3/KV/range",
                 "/v3/auth/../kv/range",
                 "/v3beta/kv/range")) {
-            assertThat(http.answer("POST", path, CallerKinds.ANONYMOUS, range))
+            assertThat(http.response("POST", path, CallerKinds.ANONYMOUS, range))
                     .as(path)
                     .doesNotContain(" 200 ");
         }
@@ -80,7 +80,7 @@ class HttpPermissionMatrixTest extends OneNode {
     /** The routes that the port itself lists in its 404 response. */
     private List<String> paths() throws IOException {
         Matcher expected = Pattern.compile("expected: one of ([^)]*)\\)")
-                .matcher(http.answer("GET", "/none-such", CallerKinds.ANONYMOUS, ""));
+                .matcher(http.response("GET", "/none-such", CallerKinds.ANONYMOUS, ""));
         assertThat(expected.find()).isTrue();
         return List.of(expected.group(1).split(", "));
     }

@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.store.server.compat.consul.ConsulPaths;
 import dev.store.server.compat.etcd.json.GatewayPaths;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -195,7 +195,7 @@ final class HttpProbes {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + endpoint + path))
                 .method(method, BodyPublishers.ofString(body))
                 .header("x-store-namespace", namespace);
-        return token.isEmpty() ? request : request.header("Authorization", "Bearer " + TestRights.secret(token));
+        return token.isEmpty() ? request : request.header("Authorization", "Bearer " + TestAccessControl.secret(token));
     }
 
     /** Queries each form of DNS name. DNS has no credentials: the caller is the user {@code anonymous}. */

@@ -34,7 +34,7 @@ import dev.store.api.v1.RenewLockRequest;
 import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import io.grpc.Channel;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -43,13 +43,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that one team cannot renew or inspect the leases of another, through any gRPC interface. */
 class LeaseOwnersTest extends OneNode {
-    private TestRights permissions;
+    private TestAccessControl permissions;
     private Channel a;
     private Channel b;
 
     @BeforeEach
     void twoTeams() {
-        permissions = TestRights.enforce(node());
+        permissions = TestAccessControl.enforce(node());
         permissions.role(
                         "a",
                         write(AccessKind.ACCESS_KIND_KEYS, "a"),

@@ -7,8 +7,8 @@ import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +40,7 @@ class LeastPermissionTest {
     @Test
     void everyJobWorksAtEveryMemberBeforeAndAfterARestart() throws Exception {
         try (TestCluster cluster = TestCluster.start(directory, 3, Map.of("dns.listen", TestCluster.OWN_PORT))) {
-            TestRights permissions = TestRights.enforce(cluster.leader());
+            TestAccessControl permissions = TestAccessControl.enforce(cluster.leader());
             grantPermissions(permissions);
             var methods = ServedMethods.of(permissions.as("root"));
             List<MemberClient> members = cluster.nodes().stream()
@@ -59,7 +59,7 @@ class LeastPermissionTest {
         }
     }
 
-    private static void grantPermissions(TestRights permissions) {
+    private static void grantPermissions(TestAccessControl permissions) {
         AccessKind services = AccessKind.ACCESS_KIND_SERVICES;
         AccessKind configuration = AccessKind.ACCESS_KIND_CONFIGURATION;
         Map<String, List<Grant>> roles = Map.of(

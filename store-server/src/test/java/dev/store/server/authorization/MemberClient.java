@@ -4,8 +4,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TextFormat;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -56,7 +56,7 @@ final class MemberClient {
                 .findFirst()
                 .orElseThrow();
         Metadata headers = new Metadata();
-        headers.put(Authorizer.AUTHORIZATION, "Bearer " + TestRights.secret(token));
+        headers.put(Authorizer.AUTHORIZATION, "Bearer " + TestAccessControl.secret(token));
         CompletableFuture<String> found = new CompletableFuture<>();
         var call = node.channel()
                 .newCall(method, CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(30, TimeUnit.SECONDS));
@@ -104,7 +104,7 @@ final class MemberClient {
     /** The status and the body of an HTTP response. */
     String http(String token, String method, String path, String body) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.clientEndpoint() + path))
-                .header("Authorization", "Bearer " + TestRights.secret(token))
+                .header("Authorization", "Bearer " + TestAccessControl.secret(token))
                 .method(method, BodyPublishers.ofString(body))
                 .build();
         HttpResponse<String> response =

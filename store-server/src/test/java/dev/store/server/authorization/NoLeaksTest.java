@@ -40,7 +40,7 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.TxnRequest;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import io.grpc.Channel;
 import io.grpc.StatusException;
 import java.util.List;
@@ -52,13 +52,13 @@ import org.junit.jupiter.api.Test;
 class NoLeaksTest extends OneNode {
     private static final String SECRET = "secret";
 
-    private TestRights permissions;
+    private TestAccessControl permissions;
     private Channel root;
     private Channel tenant;
 
     @BeforeEach
     void enforceAccessControl() {
-        permissions = TestRights.enforce(node())
+        permissions = TestAccessControl.enforce(node())
                 .role("own", own(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE))
                 .role("blind", own(AccessAction.ACCESS_ACTION_WRITE))
                 .token("tenant", "own")

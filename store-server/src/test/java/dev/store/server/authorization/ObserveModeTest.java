@@ -10,7 +10,7 @@ import dev.store.api.v1.AccessStatusRequest;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,12 +24,12 @@ class ObserveModeTest extends OneNode {
     private static final String ENDPOINTS =
             "type_url: 'type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment'";
 
-    private TestRights permissions;
+    private TestAccessControl permissions;
     private MemberClient member;
 
     @BeforeEach
     void createData() throws Exception {
-        permissions = TestRights.enforce(node())
+        permissions = TestAccessControl.enforce(node())
                 .role(
                         "app",
                         read(AccessKind.ACCESS_KIND_CONFIGURATION, "spring/"),

@@ -31,8 +31,8 @@ import dev.store.raft.Replica;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import io.grpc.Channel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -72,7 +72,7 @@ final class OtherTenantData {
     private final String session;
     private int generation;
 
-    OtherTenantData(TestRights permissions, TestCluster.Node node) {
+    OtherTenantData(TestAccessControl permissions, TestCluster.Node node) {
         this.victim = permissions.token(MARKER, "administrator").as(MARKER);
         this.owner = permissions.as("root");
         this.replica = node.server().replica();

@@ -11,8 +11,8 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.WatchServicesRequest;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class TenantIsolationTest {
     static Path directory;
 
     private static TestCluster cluster;
-    private static TestRights permissions;
+    private static TestAccessControl permissions;
     private static OtherTenantData canaries;
     private static GeneratedRequests generated;
     private static List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods;
@@ -55,7 +55,7 @@ class TenantIsolationTest {
     static void start() throws Exception {
         cluster = TestCluster.start(directory, 1, Map.of("dns.listen", TestCluster.OWN_PORT));
         dnsPort = cluster.node(0).dnsPort();
-        permissions = TestRights.enforce(cluster.node(0))
+        permissions = TestAccessControl.enforce(cluster.node(0))
                 .role(
                         NARROW,
                         all(AccessKind.ACCESS_KIND_KEYS, "own"),

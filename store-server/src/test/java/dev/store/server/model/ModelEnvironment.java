@@ -2,7 +2,7 @@ package dev.store.server.model;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.locks.LockSpec;
-import dev.store.server.testing.Forwarder;
+import dev.store.server.testing.TcpProxy;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,8 +23,8 @@ final class ModelEnvironment implements AutoCloseable {
 
     private final boolean restarts;
     private final TestCluster cluster;
-    private final Forwarder door;
-    private final Forwarder nowhere;
+    private final TcpProxy door;
+    private final TcpProxy nowhere;
     private final StoreClient steady;
     private final StoreClient shaken;
     private final Path directory;
@@ -38,8 +38,8 @@ final class ModelEnvironment implements AutoCloseable {
         cluster = TestCluster.start(directory, 1, Map.of());
         String direct = cluster.node(0).clientEndpoint();
         int port = Integer.parseInt(direct.substring(direct.lastIndexOf(':') + 1));
-        door = Forwarder.to(port);
-        nowhere = Forwarder.to(port);
+        door = TcpProxy.to(port);
+        nowhere = TcpProxy.to(port);
         nowhere.hang(true);
         steady = client(direct);
         shaken = StoreClient.builder()

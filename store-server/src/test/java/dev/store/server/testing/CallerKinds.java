@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * The kinds of caller in the columns of {@link WhoMayCall}. Each has a token of the same name, except the first, which
+ * The kinds of caller in the columns of {@link PermissionMatrix}. Each has a token of the same name, except the first, which
  * is anonymous.
  */
 public final class CallerKinds {
@@ -27,11 +27,11 @@ public final class CallerKinds {
     /** Far from the lease ids in generated requests. */
     private static final AtomicLong LEASE_IDS = new AtomicLong(1L << 40);
 
-    private final TestRights rights;
+    private final TestAccessControl permissions;
 
-    public CallerKinds(TestRights rights) {
-        this.rights = rights;
-        rights.role("others", others())
+    public CallerKinds(TestAccessControl permissions) {
+        this.permissions = permissions;
+        permissions.role("others", others())
                 .token("reader", "reader")
                 .token("writer", "writer")
                 .token("operator", "operator")
@@ -42,13 +42,13 @@ public final class CallerKinds {
 
     /** etcd's lease list is denied to a caller that may not read all keys on leases, so there must always be such a key. */
     private void putLeasedKey() {
-        long lease = LeaseGrpc.newBlockingStub(rights.as("root"))
+        long lease = LeaseGrpc.newBlockingStub(permissions.as("root"))
                 .grant(LeaseGrantRequest.newBuilder()
                         .setLeaseId(LEASE_IDS.incrementAndGet())
                         .setTtlMs(3_600_000)
                         .build())
                 .getLeaseId();
-        var unused = KVGrpc.newBlockingStub(rights.as("root"))
+        var unused = KVGrpc.newBlockingStub(permissions.as("root"))
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("leased"))
@@ -58,14 +58,14 @@ public final class CallerKinds {
 
     /** Enforces access control again, in case an administrator's call has turned it off. */
     public void enforce() {
-        rights.enforce();
+        permissions.enforce();
     }
 
     /** Grants permissions and a token, and then revokes them. */
-    public void takeAway() {
+    public void grantAndRevoke() {
         enforce();
-        rights.token("taken", "administrator").token("taken");
-        rights.token("revoked", "administrator").revoke("revoked");
+        permissions.token("taken", "administrator").token("taken");
+        permissions.token("revoked", "administrator").revoke("revoked");
     }
 
     private static Grant[] others() {

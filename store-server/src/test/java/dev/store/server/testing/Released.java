@@ -14,13 +14,13 @@ import java.util.TreeSet;
  * With {@code -Dreleased.record}, the items of this build are added to a list. Do that once, when a commit is released.
  */
 public final class Released {
-    private static final Path FOLDER = Path.of("src", "test", "resources", "released");
+    private static final Path DIRECTORY = Path.of("src", "test", "resources", "released");
 
     private Released() {}
 
     /** Returns the lines of a list that this build no longer offers. */
     public static List<String> missing(String file, Collection<String> now) {
-        Path path = FOLDER.resolve(file);
+        Path path = DIRECTORY.resolve(file);
         try {
             if (System.getProperty("released.record") != null) {
                 Set<String> all = new TreeSet<>(now);

@@ -192,7 +192,7 @@ public final class ScriptedReplica implements Replica {
     }
 
     @Override
-    public void handOver(Duration patience) {}
+    public void handOver(Duration timeout) {}
 
     @Override
     public void close() {}

@@ -40,26 +40,26 @@ public final class TestCluster implements AutoCloseable {
     /** A value of {@code dns.listen} that gives each node a free port. */
     public static final String OWN_PORT = "own port";
 
-    private static final int MAX_ANSWER_BYTES = 64 << 20;
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000
             + 2_000 * Integer.getInteger("test.fork", 1)
             + ThreadLocalRandom.current().nextInt(300));
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, String> settings;
     private final List<Node> nodes = new ArrayList<>();
-    private final List<Forwarder> forwarders = new ArrayList<>();
+    private final List<TcpProxy> forwarders = new ArrayList<>();
     private String namespace = "";
     private boolean disrupted;
 
-    private TestCluster(Path folder, Map<String, String> settings) {
-        this.folder = folder;
+    private TestCluster(Path directory, Map<String, String> settings) {
+        this.directory = directory;
         this.settings = settings;
     }
 
     /** Starts a cluster and waits until all its members are ready. */
-    public static TestCluster start(Path folder, int size, Map<String, String> settings) throws IOException {
-        TestCluster cluster = new TestCluster(folder, settings);
+    public static TestCluster start(Path directory, int size, Map<String, String> settings) throws IOException {
+        TestCluster cluster = new TestCluster(directory, settings);
         for (int i = 1; i <= size; i++) {
             cluster.nodes.add(new Node("n" + i, freePort(), freePort()));
         }
@@ -76,12 +76,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Starts a cluster whose members reach each other's Raft ports only through TCP proxies, as with mapped ports. */
-    public static TestCluster startBehindForwarders(Path folder, int size) throws IOException {
-        TestCluster cluster = new TestCluster(folder, Map.of());
+    public static TestCluster startBehindProxies(Path directory, int size) throws IOException {
+        TestCluster cluster = new TestCluster(directory, Map.of());
         try {
             for (int i = 1; i <= size; i++) {
                 int listen = freePort();
-                Forwarder forwarder = Forwarder.to(listen);
+                TcpProxy forwarder = TcpProxy.to(listen);
                 cluster.forwarders.add(forwarder);
                 Node node = new Node("n" + i, forwarder.port(), freePort());
                 node.raftListenPort = listen;
@@ -109,9 +109,9 @@ public final class TestCluster implements AutoCloseable {
         for (Node node : nodes) {
             copy.nodes.add(new Node(node.name, freePort(), freePort()));
         }
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
-                Path target = copies.resolve(folder.relativize(file).toString());
+                Path target = copies.resolve(directory.relativize(file).toString());
                 if (Files.isDirectory(file)) {
                     Files.createDirectories(target);
                 } else {
@@ -247,7 +247,7 @@ public final class TestCluster implements AutoCloseable {
                                 node::stop, task -> new Thread(task, "stop-" + node.name).start()))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
-        forwarders.forEach(Forwarder::close);
+        forwarders.forEach(TcpProxy::close);
     }
 
     private @Nullable Node findLeader() {
@@ -270,7 +270,7 @@ public final class TestCluster implements AutoCloseable {
             flags.put("dns.listen", "127.0.0.1:" + node.dnsPort);
         }
         flags.put("node.name", node.name);
-        flags.put("node.data", folder.resolve(node.name).toString());
+        flags.put("node.data", directory.resolve(node.name).toString());
         flags.put("client.listen", node.clientEndpoint());
         flags.put("raft.listen", "127.0.0.1:" + node.raftListenPort);
         flags.put("raft.advertise", node.raftEndpoint());
@@ -376,7 +376,7 @@ public final class TestCluster implements AutoCloseable {
                 channel = NettyChannelBuilder.forAddress("127.0.0.1", clientPort)
                         .usePlaintext()
                         .intercept(namespace)
-                        .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                        .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                         .build();
             }
             return channel;

@@ -7,9 +7,9 @@ import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.testing.CallerKinds;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.PermissionMatrix;
 import dev.store.server.testing.RawHttp;
-import dev.store.server.testing.TestRights;
-import dev.store.server.testing.WhoMayCall;
+import dev.store.server.testing.TestAccessControl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class ConsulPermissionsTest extends OneNode {
     @Test
     void eachRouteRequiresThePermissionsOfItsCalls() throws IOException {
-        CallerKinds callers = new CallerKinds(TestRights.enforce(node()));
-        WhoMayCall table = new WhoMayCall();
+        CallerKinds callers = new CallerKinds(TestAccessControl.enforce(node()));
+        PermissionMatrix table = new PermissionMatrix();
         RawHttp http = new RawHttp(node());
         Map<String, ConsulRoutes.Route> routes =
                 new TreeMap<>(ConsulPaths.table().routes());
@@ -30,15 +30,15 @@ class ConsulPermissionsTest extends OneNode {
 
         for (var route : routes.entrySet()) {
             for (HttpMethod method : route.getValue().methods()) {
-                callers.takeAway();
+                callers.grantAndRevoke();
                 List<Boolean> passed = new ArrayList<>();
                 for (String caller : CallerKinds.ALL) {
                     String path = "/v1/" + route.getKey()
                             + (route.getKey().endsWith("/") ? name(route.getKey(), caller) : "");
-                    passed.add(RawHttp.passes(http.answer(
+                    passed.add(RawHttp.isAllowed(http.response(
                             method.name(), path + "?enable=true&recurse=true", caller, body(route.getKey(), caller))));
                 }
-                wrong.add(table.judge("/v1/" + route.getKey() + ":" + method, passed));
+                wrong.add(table.compare("/v1/" + route.getKey() + ":" + method, passed));
             }
         }
 

@@ -14,8 +14,8 @@ import dev.store.api.v1.SetQuotaRequest;
 import dev.store.server.compat.consul.ConsulClient.Response;
 import dev.store.server.compat.consul.protocol.PercentDecoder;
 import dev.store.server.testing.RawHttp;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,13 +42,13 @@ class ConsulTeamsTest {
     static Path directory;
 
     private static TestCluster cluster;
-    private static TestRights permissions;
+    private static TestAccessControl permissions;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = TestCluster.start(directory, 3, Map.of());
         // The tests restart another member.
-        permissions = TestRights.enforce(cluster.node(0))
+        permissions = TestAccessControl.enforce(cluster.node(0))
                 .role("sessions", grant(KEYS, prefix(".consul/session/"), READ, WRITE))
                 .role(
                         "a",
@@ -272,7 +272,7 @@ class ConsulTeamsTest {
 
         // Bytes that the client did not escape.
         assertThatThrownBy(() -> PercentDecoder.path("aÿb")).hasMessageContaining("UTF-8");
-        assertThat(new RawHttp(cluster.node(0)).answer("PUT", "/v1/kv/grün", "root", "1"))
+        assertThat(new RawHttp(cluster.node(0)).response("PUT", "/v1/kv/grün", "root", "1"))
                 .contains(" 200 ");
         ok(root.get("kv/gr%C3%BCn"));
     }
@@ -286,7 +286,7 @@ class ConsulTeamsTest {
     }
 
     private static ConsulClient as(String token, int member) {
-        return new ConsulClient(cluster.node(member).server().clientPort(), TestRights.secret(token));
+        return new ConsulClient(cluster.node(member).server().clientPort(), TestAccessControl.secret(token));
     }
 
     private static void register(ConsulClient by, String service, String id) {

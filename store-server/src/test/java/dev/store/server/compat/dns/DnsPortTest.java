@@ -11,8 +11,8 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +54,7 @@ class DnsPortTest {
             assertThat(ask(port, false).getSection(Section.ANSWER)).hasSize(1);
             assertThat(ask(port, true).getSection(Section.ANSWER)).hasSize(1);
 
-            TestRights permissions = TestRights.enforce(node);
+            TestAccessControl permissions = TestAccessControl.enforce(node);
             assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
 
             assertOnlyReadableServicesShow(permissions, port);
@@ -62,7 +62,7 @@ class DnsPortTest {
     }
 
     /** The service {@code web} exists and is not readable. */
-    private static void assertOnlyReadableServicesShow(TestRights permissions, int port) throws IOException {
+    private static void assertOnlyReadableServicesShow(TestAccessControl permissions, int port) throws IOException {
         Grant own = Grant.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .addActions(AccessAction.ACCESS_ACTION_READ)

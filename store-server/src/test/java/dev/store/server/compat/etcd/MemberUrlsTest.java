@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.server.compat.etcd.v3.Member;
 import dev.store.server.compat.etcd.v3.MemberListRequest;
 import dev.store.server.settings.TlsMode;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -30,7 +30,7 @@ class MemberUrlsTest {
 
     @Test
     void eachClientGetsUrlsWithItsOwnScheme(@TempDir Path directory) throws Exception {
-        TestAuthority authority = new TestAuthority(directory, "ca");
+        TestCa authority = new TestCa(directory, "ca");
         authority.write("node", "CN=node", List.of("n1.member.store"));
         TrustManager trust = authority.ca().toTrustManager();
         try (TestCluster cluster = TestCluster.start(directory, 1, authority.settings("node", "prefer"))) {

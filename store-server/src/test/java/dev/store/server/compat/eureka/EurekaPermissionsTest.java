@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.CallerKinds;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
-import dev.store.server.testing.WhoMayCall;
+import dev.store.server.testing.PermissionMatrix;
+import dev.store.server.testing.TestAccessControl;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,18 +38,18 @@ class EurekaPermissionsTest extends OneNode {
 
     @Test
     void eachRouteRequiresThePermissionsOfItsCalls() throws IOException, InterruptedException {
-        CallerKinds callers = new CallerKinds(TestRights.enforce(node()));
-        WhoMayCall table = new WhoMayCall();
+        CallerKinds callers = new CallerKinds(TestAccessControl.enforce(node()));
+        PermissionMatrix table = new PermissionMatrix();
         List<String> wrong = new ArrayList<>();
 
-        callers.takeAway();
+        callers.grantAndRevoke();
         for (String request : REQUESTS) {
             String[] parts = request.split(":", -1);
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
                 passed.add(passes(parts[1], parts[0], caller));
             }
-            wrong.add(table.judge(request, passed));
+            wrong.add(table.compare(request, passed));
         }
 
         assertThat(wrong.stream().filter(line -> !line.isEmpty())).isEmpty();
@@ -60,7 +60,7 @@ class EurekaPermissionsTest extends OneNode {
                         URI.create("http://127.0.0.1:" + node().server().clientPort() + path))
                 .method(method, BodyPublishers.ofString(method.equals("POST") ? FORM : ""));
         if (!caller.equals(CallerKinds.ANONYMOUS)) {
-            request.header("Authorization", "Bearer " + TestRights.secret(caller));
+            request.header("Authorization", "Bearer " + TestAccessControl.secret(caller));
         }
         int status = client.send(request.build(), BodyHandlers.discarding()).statusCode();
         return status != 401 && status != 403;

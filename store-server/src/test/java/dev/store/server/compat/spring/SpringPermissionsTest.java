@@ -11,7 +11,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -45,7 +45,7 @@ class SpringPermissionsTest extends OneNode {
         assertThat(spring.get("payments/default", "Authorization", basic("nobody", "wrong"))
                         .status())
                 .isEqualTo(200);
-        TestRights permissions = TestRights.enforce(node())
+        TestAccessControl permissions = TestAccessControl.enforce(node())
                 .role("payments", reads("spring/payments"), reads("spring/application"))
                 .token("payments-1", "payments")
                 .token("other", "none");
@@ -60,11 +60,11 @@ class SpringPermissionsTest extends OneNode {
         String right = basic("payments", PASSWORD);
         assertThat(status("Authorization", right)).isEqualTo(200);
         assertThat(status("Authorization", right)).isEqualTo(200);
-        assertThat(status("X-Config-Token", TestRights.secret("payments-1"))).isEqualTo(200);
-        assertThat(status("Authorization", "Bearer " + TestRights.secret("payments-1")))
+        assertThat(status("X-Config-Token", TestAccessControl.secret("payments-1"))).isEqualTo(200);
+        assertThat(status("Authorization", "Bearer " + TestAccessControl.secret("payments-1")))
                 .isEqualTo(200);
         assertThat(spring.get("payments/default").status()).isEqualTo(403);
-        assertThat(status("X-Config-Token", TestRights.secret("other"))).isEqualTo(403);
+        assertThat(status("X-Config-Token", TestAccessControl.secret("other"))).isEqualTo(403);
         assertThat(status("Authorization", basic("payments", "wrong"))).isEqualTo(401);
         assertThat(status("Authorization", "Basic ???")).isEqualTo(401);
         assertThat(spring.get("payments/default/main", "Authorization", right).sources())

@@ -12,7 +12,7 @@ import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import org.junit.jupiter.api.Test;
 
 /** Tests a change of permissions while a client is connected and its services stay the same. */
@@ -37,7 +37,7 @@ class ChangedPermissionsTest extends OneNode {
                 .setKind(AccessKind.ACCESS_KIND_KEYS)
                 .addActions(AccessAction.ACCESS_ACTION_READ)
                 .build();
-        TestRights permissions = TestRights.enforce(node()).role("keys", keys).token("app", "keys");
+        TestAccessControl permissions = TestAccessControl.enforce(node()).role("keys", keys).token("app", "keys");
         var client = ScriptedClient.stateOfTheWorld(permissions.as("app"));
         client.send(ScriptedClient.subscribe(ResourceKind.ENDPOINTS, "shop"));
         assertThat(localities(client.next())).isZero();

@@ -13,7 +13,7 @@ import dev.store.api.v1.XdsGrpc;
 import dev.store.api.v1.XdsResource;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a dump of an xDS client names only services that the caller may read, also in its cursor. */
@@ -28,7 +28,7 @@ class DumpPermissionsTest extends OneNode {
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .setNames(KeySelector.newBuilder().setKey(ByteString.copyFromUtf8("shop")))
                 .build();
-        TestRights permissions = TestRights.enforce(node())
+        TestAccessControl permissions = TestAccessControl.enforce(node())
                 .role("shop", cluster, shop)
                 .token("shop", "shop")
                 .role("monitor", cluster)

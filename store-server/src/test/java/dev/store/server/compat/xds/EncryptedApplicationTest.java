@@ -16,7 +16,7 @@ import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -80,11 +80,11 @@ class EncryptedApplicationTest extends OneNode {
 
     @Test
     void anInstanceAcceptsOnlyCertificatesOfItsCa() throws Exception {
-        TestAuthority authority = new TestAuthority(files, "ca");
+        TestCa authority = new TestCa(files, "ca");
         authority.write("vault", "CN=vault", List.of(SERVICE));
         authority.write("shop", "CN=shop", List.of("shop"));
         Path elsewhere = Files.createDirectory(files.resolve("elsewhere"));
-        new TestAuthority(elsewhere, "ca").write("shop", "CN=shop", List.of("shop"));
+        new TestCa(elsewhere, "ca").write("shop", "CN=shop", List.of("shop"));
         // This client trusts the instance's certificate, but the instance does not trust the client's.
         Files.copy(
                 files.resolve("ca.crt"),

@@ -14,7 +14,7 @@ import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.EventLoops;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -67,7 +67,7 @@ class EncryptedHttpPortTest {
 
     @Test
     void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate() throws Exception {
-        TestAuthority authority = new TestAuthority(directory, "ca");
+        TestCa authority = new TestCa(directory, "ca");
         authority.write("n1", "CN=n1", List.of("n1.member.store"));
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
@@ -101,7 +101,7 @@ class EncryptedHttpPortTest {
         }
     }
 
-    private static String get(String scheme, HttpServer server, TestAuthority authority, @Nullable X509Bundle who)
+    private static String get(String scheme, HttpServer server, TestCa authority, @Nullable X509Bundle who)
             throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         KeyManager[] keys = who == null ? null : who.toKeyManagerFactory().getKeyManagers();

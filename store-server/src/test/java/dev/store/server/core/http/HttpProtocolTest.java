@@ -6,7 +6,7 @@ import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import dev.store.api.v1.StatusRequest;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -44,7 +44,7 @@ class HttpProtocolTest {
 
     @BeforeAll
     static void start() throws Exception {
-        TestAuthority authority = new TestAuthority(directory, "ca");
+        TestCa authority = new TestCa(directory, "ca");
         authority.write("n1", "CN=n1", List.of("n1.member.store"));
         tls = SSLContext.getInstance("TLSv1.3");
         tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);

@@ -9,8 +9,8 @@ import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.testing.EventLoops;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,7 +26,7 @@ class PermissionChecksTest extends OneNode {
 
     @Test
     void aRouteThatChecksNothingIsDenied() throws Exception {
-        TestRights.enforce(node());
+        TestAccessControl.enforce(node());
         Authorizer authorizer = Authorizer.of(node().server().replica());
         List<String> denials = new CopyOnWriteArrayList<>();
         authorizer.add((caller, method, reason, enforced) -> denials.add(caller.principal() + " " + method));
@@ -49,7 +49,7 @@ class PermissionChecksTest extends OneNode {
         var response = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
-                                .header("Authorization", "Bearer " + TestRights.secret("root"))
+                                .header("Authorization", "Bearer " + TestAccessControl.secret("root"))
                                 .build(),
                         BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();

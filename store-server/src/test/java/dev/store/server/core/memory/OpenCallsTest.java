@@ -8,7 +8,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
 import dev.store.api.v1.KVGrpc;
-import dev.store.server.testing.SilentCall;
+import dev.store.server.testing.NoopServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -19,7 +19,7 @@ class OpenCallsTest {
     private final OpenCalls calls = new OpenCalls(2);
 
     private ServerCall.Listener<GetRequest> open(ServerCallHandler<GetRequest, GetResponse> handler) {
-        return calls.interceptCall(new SilentCall<>(KVGrpc.getGetMethod()), new Metadata(), handler);
+        return calls.interceptCall(new NoopServerCall<>(KVGrpc.getGetMethod()), new Metadata(), handler);
     }
 
     private ServerCall.Listener<GetRequest> open() {

@@ -18,7 +18,7 @@ import dev.store.raft.v1.Asker;
 import dev.store.server.core.peer.v1.MemberGrpc;
 import dev.store.server.core.peer.v1.StandingRequest;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -71,14 +71,14 @@ class EncryptedClusterTest {
     @TempDir
     static Path directory;
 
-    private static TestAuthority authority;
-    private static TestAuthority strangers;
+    private static TestCa authority;
+    private static TestCa strangers;
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        authority = new TestAuthority(directory, "ca");
-        strangers = new TestAuthority(Files.createDirectory(directory.resolve("strangers")), "ca");
+        authority = new TestCa(directory, "ca");
+        strangers = new TestCa(Files.createDirectory(directory.resolve("strangers")), "ca");
         authority.write("node", "CN=node", MEMBERS);
         authority.revoke("ca.crl");
         Map<String, String> settings = authority.settings("node", "require");

@@ -2,8 +2,8 @@ package dev.store.server.core.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ class PeerCallbackAuthenticatorTest {
     void aMemberThatMovesIsAuthenticatedWithoutTls() throws IOException {
         try (TestCluster cluster = TestCluster.start(directory, 3, Map.of())) {
             TestCluster.Node follower = cluster.follower();
-            TestRights.enforce(follower).token("forwarded", "reader");
+            TestAccessControl.enforce(follower).token("forwarded", "reader");
 
             TestCluster.Node moved = cluster.move(follower);
 

@@ -47,8 +47,8 @@ import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -66,13 +66,13 @@ class FullNamespaceTest extends OneNode {
     private static final ConfigKey ENTRY =
             ConfigKey.newBuilder().setGroup("g").setName("big.txt").build();
 
-    private TestRights permissions;
+    private TestAccessControl permissions;
     private Channel root;
     private String namespace;
 
     @BeforeEach
     void chooseNamespace() {
-        permissions = TestRights.enforce(node());
+        permissions = TestAccessControl.enforce(node());
         root = permissions.as("root");
         namespace = "q" + Integer.toHexString(name().hashCode());
     }

@@ -8,7 +8,7 @@ import dev.store.api.v1.SnapshotChunk;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.server.core.grpc.ResponseHeaders;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import dev.store.server.testing.ScriptedReplica;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ class SnapshotStreamTest {
     private static final int CHUNK = 256 * 1024;
 
     private final ManualTimer timer = new ManualTimer();
-    private final AnswersTaken<SnapshotChunk> call = new AnswersTaken<>();
+    private final FakeResponseObserver<SnapshotChunk> call = new FakeResponseObserver<>();
     private final SnapshotStream stream = newStream(true);
 
     @TempDir
@@ -51,13 +51,13 @@ class SnapshotStreamTest {
     void heartbeatsAreSentWhileTheSnapshotIsWritten() throws IOException {
         stream.prepare(timer);
         timer.tick();
-        assertThat(call.answers)
+        assertThat(call.responses)
                 .containsExactly(SnapshotChunk.getDefaultInstance(), SnapshotChunk.getDefaultInstance());
 
         stream.begin(file(10), false);
 
-        assertThat(call.answers).hasSize(3);
-        SnapshotChunk last = call.answers.get(2);
+        assertThat(call.responses).hasSize(3);
+        SnapshotChunk last = call.responses.get(2);
         assertThat(last.getHead().getMaybeBehind()).isTrue();
         assertThat(last.getData().size()).isEqualTo(10);
         assertThat(stream.whenClosed()).isCompleted();
@@ -71,8 +71,8 @@ class SnapshotStreamTest {
         timer.tick();
         plain.begin(file(10), true);
 
-        assertThat(call.answers).hasSize(1);
-        assertThat(call.answers.get(0).hasHead()).isTrue();
+        assertThat(call.responses).hasSize(1);
+        assertThat(call.responses.get(0).hasHead()).isTrue();
     }
 
     @Test

@@ -9,7 +9,7 @@ import dev.store.api.v1.SnapshotRequest;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.server.core.grpc.ResponseHeaders;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import dev.store.server.testing.ScriptedReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,8 +59,8 @@ class SnapshotStreamsTest {
         return new SnapshotFile(file, 10, new LogPosition(1, 7), 5);
     }
 
-    private AnswersTaken<SnapshotChunk> start() {
-        AnswersTaken<SnapshotChunk> call = new AnswersTaken<>();
+    private FakeResponseObserver<SnapshotChunk> start() {
+        FakeResponseObserver<SnapshotChunk> call = new FakeResponseObserver<>();
         streams.start(call, SnapshotRequest.getDefaultInstance());
         return call;
     }
@@ -68,16 +68,16 @@ class SnapshotStreamsTest {
     /** Checks that both slots are free and the directory is empty. */
     private void assertNothingStays() {
         assertThat(directory).isEmptyDirectory();
-        List<AnswersTaken<SnapshotChunk>> both = List.of(start(), start());
+        List<FakeResponseObserver<SnapshotChunk>> both = List.of(start(), start());
         assertThatThrownBy(this::start).isInstanceOf(StoreException.class).hasMessageContaining("snapshots being sent");
-        both.forEach(AnswersTaken<SnapshotChunk>::cancel);
+        both.forEach(FakeResponseObserver<SnapshotChunk>::cancel);
     }
 
     @Test
     void nothingIsWrittenIfTheClientCancelsDuringCatchUp() {
         CompletableFuture<Long> majority = new CompletableFuture<>();
         replica.setNextFresh(majority);
-        AnswersTaken<SnapshotChunk> call = start();
+        FakeResponseObserver<SnapshotChunk> call = start();
 
         call.cancel();
 
@@ -88,18 +88,18 @@ class SnapshotStreamsTest {
 
     @Test
     void theFileIsDeletedIfTheClientCancelsWhileItIsWritten() {
-        AnswersTaken<SnapshotChunk> call = start();
+        FakeResponseObserver<SnapshotChunk> call = start();
         call.cancel();
 
         copies.get(0).run();
 
-        assertThat(call.answers).isEmpty();
+        assertThat(call.responses).isEmpty();
         assertNothingStays();
     }
 
     @Test
     void theFileIsDeletedIfTheClientCancelsWhileItIsSent() {
-        AnswersTaken<SnapshotChunk> call = start();
+        FakeResponseObserver<SnapshotChunk> call = start();
         call.room = 0;
         copies.get(0).run();
         assertThat(directory).isNotEmptyDirectory();
@@ -111,7 +111,7 @@ class SnapshotStreamsTest {
 
     @Test
     void aCallThatCannotBeWrittenToLeavesNothing() {
-        AnswersTaken<SnapshotChunk> call = start();
+        FakeResponseObserver<SnapshotChunk> call = start();
         call.broken = true;
 
         copies.get(0).run();

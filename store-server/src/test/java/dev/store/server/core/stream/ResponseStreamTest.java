@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests backpressure, cancellation and failure of a response stream. */
 class ResponseStreamTest {
-    private final AnswersTaken<Integer> call = new AnswersTaken<>();
+    private final FakeResponseObserver<Integer> call = new FakeResponseObserver<>();
     private final Counting stream = new Counting();
 
     /** Counts to ten. */
@@ -57,12 +57,12 @@ class ResponseStreamTest {
     void theStreamWritesOnlyWhileTheClientIsReady() {
         call.room = 3;
         stream.wake();
-        assertThat(call.answers).containsExactly(1, 2, 3);
+        assertThat(call.responses).containsExactly(1, 2, 3);
         assertThat(stream.whenClosed()).isNotDone();
 
         call.room = 100;
         stream.wake();
-        assertThat(call.answers).hasSize(10);
+        assertThat(call.responses).hasSize(10);
         assertThat(call.completed).isTrue();
         assertThat(stream.whenClosed()).isDone();
         assertThat(stream.released).isEqualTo(1);
@@ -77,7 +77,7 @@ class ResponseStreamTest {
         call.room = 100;
         stream.fail(new IllegalStateException("late"));
 
-        assertThat(call.answers).hasSize(3);
+        assertThat(call.responses).hasSize(3);
         assertThat(call.failure).isNull();
         assertThat(stream.released).isEqualTo(1);
     }
@@ -92,7 +92,7 @@ class ResponseStreamTest {
         stream.wake();
 
         assertThat(stream.whenClosed()).isDone();
-        assertThat(call.answers).isEmpty();
+        assertThat(call.responses).isEmpty();
     }
 
     @Test
@@ -106,7 +106,7 @@ class ResponseStreamTest {
 
         assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(call.failure)).code())
                 .isEqualTo(ErrorCode.NOT_READY);
-        assertThat(call.answers).hasSize(3);
+        assertThat(call.responses).hasSize(3);
         assertThat(stream.released).isEqualTo(1);
     }
 }

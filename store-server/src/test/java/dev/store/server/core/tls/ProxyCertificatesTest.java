@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.settings.TlsSettings;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,11 +25,11 @@ class ProxyCertificatesTest {
     @TempDir
     Path directory;
 
-    private TestAuthority authority;
+    private TestCa authority;
 
     @BeforeEach
     void issue() throws IOException {
-        authority = new TestAuthority(directory, "ca");
+        authority = new TestCa(directory, "ca");
         authority.write("node", "CN=node", List.of("n1.member.store"));
         Files.createDirectory(directory.resolve("proxies"));
         Files.copy(directory.resolve("ca.crt"), directory.resolve("proxies/ca.pem"));

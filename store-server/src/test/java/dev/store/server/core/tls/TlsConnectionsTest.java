@@ -3,7 +3,7 @@ package dev.store.server.core.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.MemberTls;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedChannelException;
@@ -74,8 +74,8 @@ class TlsConnectionsTest {
 
     @Test
     void removingACaClosesItsConnections(@TempDir Path directory) throws IOException {
-        TestAuthority partner = new TestAuthority(directory, "partner");
-        TestAuthority own = new TestAuthority(directory, "ca");
+        TestCa partner = new TestCa(directory, "partner");
+        TestCa own = new TestCa(directory, "ca");
         own.write("node", "CN=node", List.of("n1.member.store"));
         TlsCredentials alone = TlsCredentialsTest.read(own.settings("node", "require"));
         Files.writeString(
@@ -98,7 +98,7 @@ class TlsConnectionsTest {
 
     @Test
     void anExpiredCertificateClosesTheConnectionOfAClientButNotThatOfAMember(@TempDir Path directory) {
-        TestAuthority own = new TestAuthority(directory, "ca");
+        TestCa own = new TestCa(directory, "ca");
         X509Certificate member =
                 own.write("node", "CN=node", List.of("n1.member.store")).getCertificate();
         X509Certificate client = own.issue("CN=alice", builder -> builder).getCertificate();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.settings.TlsSettings;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -33,12 +33,12 @@ class TlsCredentialsTest {
     @TempDir
     Path directory;
 
-    private TestAuthority authority;
+    private TestCa authority;
     private Map<String, String> settings;
 
     @BeforeEach
     void issue() {
-        authority = new TestAuthority(directory, "ca");
+        authority = new TestCa(directory, "ca");
         authority.write("n1", "CN=n1", List.of("n1.member.store"));
         settings = authority.settings("n1", "require");
     }
@@ -144,7 +144,7 @@ class TlsCredentialsTest {
         refusal().hasMessageContaining("has the DNS names [host.example] (expected: n1.member.store among them");
         write("n1", n1().addExtendedKeyUsageServerAuth());
         refusal().hasMessageContaining("is not valid for both servers and clients");
-        new TestAuthority(directory, "other").write("n1", "CN=n1", List.of("n1.member.store"));
+        new TestCa(directory, "other").write("n1", "CN=n1", List.of("n1.member.store"));
         refusal()
                 .hasMessageContaining("was issued by CN=other, which is not in tls.authorities")
                 .hasMessageContaining("CN=ca");
@@ -198,7 +198,7 @@ class TlsCredentialsTest {
 
     @Test
     void theCaOfAnIdentityProviderCannotSignAMember() throws Exception {
-        X509Certificate forged = new TestAuthority(directory, "spire")
+        X509Certificate forged = new TestCa(directory, "spire")
                 .write("n2", "CN=n2", List.of("n2.member.store"))
                 .getCertificate();
         X509Certificate[] chain = {forged};
@@ -232,7 +232,7 @@ class TlsCredentialsTest {
         assertThat(read().isRevoked(read().chain())).isFalse();
 
         Files.createDirectory(directory.resolve("forged"));
-        new TestAuthority(directory.resolve("forged"), "ca").revoke("ca.crl", mallory);
+        new TestCa(directory.resolve("forged"), "ca").revoke("ca.crl", mallory);
         settings.put("tls.revocations", directory.resolve("forged/ca.crl").toString());
         refusal().hasMessageContaining("was not signed by CN=ca");
         Files.writeString(directory.resolve("forged/ca.crl"), "nothing");
@@ -244,7 +244,7 @@ class TlsCredentialsTest {
         Instant now = Instant.now();
         X509Bundle old = authority.issue("CN=old", builder -> builder.notBefore(now.minus(Duration.ofDays(9)))
                 .notAfter(now.minus(Duration.ofDays(2))));
-        X509Bundle stranger = new TestAuthority(Files.createDirectory(directory.resolve("other")), "ca")
+        X509Bundle stranger = new TestCa(Files.createDirectory(directory.resolve("other")), "ca")
                 .issue("CN=stranger", builder -> builder);
 
         assertThat(read().distrustReason(List.of(old.getCertificate()))).isNull();

@@ -14,7 +14,7 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Channel;
 import io.grpc.Grpc;
@@ -45,7 +45,7 @@ class IdentityProvidersTest {
     private static final String DEVELOPER = "\"realm_access\": {\"roles\": [\"offline_access\", \"developer\"]}";
 
     private static MockProviders providers;
-    private static TestAuthority clusterCa;
+    private static TestCa clusterCa;
     private static TestCluster cluster;
     private static AccessGrpc.AccessBlockingStub administrator;
 
@@ -54,7 +54,7 @@ class IdentityProvidersTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         providers = new MockProviders(directory);
-        clusterCa = new TestAuthority(directory, "ca");
+        clusterCa = new TestCa(directory, "ca");
         clusterCa.write("node", "CN=node", List.of("n1.member.store"));
         Map<String, String> settings = clusterCa.settings("node", "accept");
         settings.put("access.providers", providers.file.toString());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import dev.store.server.settings.IdentityProvider;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,12 +25,12 @@ class KeyFetcherTest {
     @TempDir
     Path directory;
 
-    private TestAuthority authority;
+    private TestCa authority;
     private MockIssuer server;
 
     @BeforeEach
     void start() throws Exception {
-        authority = new TestAuthority(directory, "ca");
+        authority = new TestCa(directory, "ca");
         server = new MockIssuer(authority.issue("CN=issuer", builder -> builder.addSanIpAddress("127.0.0.1")));
         server.serveIssuer(
                 "", new ECKeyGenerator(Curve.P_256).keyID("published").generate());
@@ -56,7 +56,7 @@ class KeyFetcherTest {
 
     @Test
     void aServerOfAnotherCaOrWithAnotherNameIsRefused() throws Exception {
-        var unused = new TestAuthority(directory, "other");
+        var unused = new TestCa(directory, "other");
         assertThatThrownBy(fetcher(server.url(), "other.crt")::fetch).isInstanceOf(SSLException.class);
 
         try (MockIssuer misnamed =

@@ -7,7 +7,7 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class MockProviders implements AutoCloseable {
     final JWK x509Key = new ECKeyGenerator(Curve.P_256).keyID("x509").generate();
     final JWK keycloakKey = ec();
     final JWK auth0Key = ec();
-    final TestAuthority spireCa;
+    final TestCa spireCa;
     final MockIssuer kubernetes;
     final MockIssuer login;
     final Path file;
@@ -87,7 +87,7 @@ final class MockProviders implements AutoCloseable {
     private final KeyPair peopleKey = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
 
     MockProviders(Path directory) throws Exception {
-        spireCa = new TestAuthority(directory, "spire-ca");
+        spireCa = new TestCa(directory, "spire-ca");
         kubernetes = server(directory, "kubernetes-ca");
         kubernetes.serveIssuer("", kubernetesKey);
         kubernetes.requireToken("node-token");
@@ -143,7 +143,7 @@ final class MockProviders implements AutoCloseable {
 
     private static MockIssuer server(Path directory, String ca) throws Exception {
         return new MockIssuer(
-                new TestAuthority(directory, ca).issue("CN=issuer", builder -> builder.addSanIpAddress("127.0.0.1")));
+                new TestCa(directory, ca).issue("CN=issuer", builder -> builder.addSanIpAddress("127.0.0.1")));
     }
 
     private static Map<String, Object> withUse(JWK key, String use) {

@@ -12,7 +12,7 @@ import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.view.ServiceView;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ class UnreadServiceWatchTest {
         @Override
         public void replaced() {}
     });
-    private final AnswersTaken<ByteString> call = new AnswersTaken<>();
+    private final FakeResponseObserver<ByteString> call = new FakeResponseObserver<>();
     private final ServiceWatch watch = watch();
     private long nanos = 1;
     private long revision;
@@ -65,7 +65,7 @@ class UnreadServiceWatchTest {
     void aWatchThatIsNotReadForAMinuteIsClosed() {
         watch.start();
         change();
-        assertThat(call.answers).isNotEmpty();
+        assertThat(call.responses).isNotEmpty();
 
         call.room = 0;
         change();

@@ -11,8 +11,8 @@ import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockClient;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.LockState;
-import dev.store.server.testing.Forwarder;
 import dev.store.server.testing.Seeds;
+import dev.store.server.testing.TcpProxy;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class AbandonedWaitTest {
     static Path directory;
 
     private static TestCluster cluster;
-    private static Forwarder door;
+    private static TcpProxy door;
     private static StoreClient other;
     private static StoreClient mine;
 
@@ -53,7 +53,7 @@ class AbandonedWaitTest {
     static void start() throws IOException {
         cluster = TestCluster.start(directory, 1, Map.of());
         String direct = cluster.node(0).clientEndpoint();
-        door = Forwarder.to(Integer.parseInt(direct.substring(direct.lastIndexOf(':') + 1)));
+        door = TcpProxy.to(Integer.parseInt(direct.substring(direct.lastIndexOf(':') + 1)));
         other = StoreClient.connect(direct);
         // The first endpoint can hang. The second is the same member by another route.
         mine = StoreClient.builder()

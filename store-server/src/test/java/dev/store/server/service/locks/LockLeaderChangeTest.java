@@ -10,8 +10,8 @@ import dev.store.api.v1.LockRequest;
 import dev.store.api.v1.LockResponse;
 import dev.store.api.v1.LockWaiter;
 import dev.store.server.service.locks.LockCaller.Pending;
-import dev.store.server.testing.Forwarder;
 import dev.store.server.testing.SharedCluster;
+import dev.store.server.testing.TcpProxy;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
@@ -110,7 +110,7 @@ class LockLeaderChangeTest {
         Node stopping = cluster.leader();
         String other = cluster.follower().clientEndpoint();
         LockCaller.at(cluster.follower(), "holder").lock(LOCK).get();
-        try (Forwarder door = Forwarder.to(Integer.parseInt(stopping.clientEndpoint()
+        try (TcpProxy door = TcpProxy.to(Integer.parseInt(stopping.clientEndpoint()
                         .substring(stopping.clientEndpoint().lastIndexOf(':') + 1)));
                 StoreClient client = StoreClient.builder()
                         .endpoints(List.of(door.endpoint(), other))

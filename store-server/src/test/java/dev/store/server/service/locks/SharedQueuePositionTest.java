@@ -23,7 +23,7 @@ class SharedQueuePositionTest {
 
     @Test
     void waitingCallSharesAGrantThatTheOwnersTryLockSawFirst() throws IOException {
-        try (TestCluster cluster = TestCluster.startBehindForwarders(directory, 3)) {
+        try (TestCluster cluster = TestCluster.startBehindProxies(directory, 3)) {
             Node late = cluster.follower();
             Node leader = cluster.leader();
             LockCaller holder = LockCaller.at(leader, "holder");

@@ -17,7 +17,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.TestRights;
+import dev.store.server.testing.TestAccessControl;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the permissions that claiming a host requires. */
 class HostOwnershipTest extends OneNode {
-    private static @Nullable TestRights permissions;
+    private static @Nullable TestAccessControl permissions;
 
     /** A client that may write only the policies of these services. */
     private ConfigGrpc.ConfigBlockingStub writerOf(String... services) {
         if (permissions == null) {
-            permissions = TestRights.enforce(node());
+            permissions = TestAccessControl.enforce(node());
         }
         String name = namespace() + "-" + String.join("-", services);
         Grant[] grants = Stream.of(services)

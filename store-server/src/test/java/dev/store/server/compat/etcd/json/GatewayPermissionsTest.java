@@ -9,11 +9,11 @@ import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.server.testing.CallerKinds;
-import dev.store.server.testing.MadeUpRequest;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.PermissionMatrix;
 import dev.store.server.testing.RawHttp;
-import dev.store.server.testing.TestRights;
-import dev.store.server.testing.WhoMayCall;
+import dev.store.server.testing.SampleRequest;
+import dev.store.server.testing.TestAccessControl;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import java.io.IOException;
@@ -24,17 +24,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that each path of the JSON gateway requires the same permissions as the gRPC method behind it. */
 class GatewayPermissionsTest extends OneNode {
-    private final WhoMayCall table = new WhoMayCall();
+    private final PermissionMatrix table = new PermissionMatrix();
     private final RawHttp http = new RawHttp(node());
 
     @Test
     void eachPathRequiresThePermissionsOfItsMethod() throws IOException {
-        TestRights permissions = TestRights.enforce(node());
+        TestAccessControl permissions = TestAccessControl.enforce(node());
         CallerKinds callers = new CallerKinds(permissions);
         List<String> wrong = new ArrayList<>();
 
         for (var path : EtcdPaths.METHODS.entrySet()) {
-            callers.takeAway();
+            callers.grantAndRevoke();
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
                 String name = caller + path.getKey().replace('/', '-');
@@ -45,11 +45,11 @@ class GatewayPermissionsTest extends OneNode {
                                     .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name + "/1")))
                                     .build());
                 }
-                passed.add(RawHttp.passes(
-                        http.answer("POST", "/v3" + path.getKey(), caller, request(path.getValue(), name))));
+                passed.add(RawHttp.isAllowed(
+                        http.response("POST", "/v3" + path.getKey(), caller, request(path.getValue(), name))));
                 callers.enforce();
             }
-            wrong.add(table.judge(path.getValue().getFullMethodName(), passed));
+            wrong.add(table.compare(path.getValue().getFullMethodName(), passed));
         }
 
         assertThat(wrong).isNotEmpty();
@@ -59,6 +59,6 @@ class GatewayPermissionsTest extends OneNode {
     private static String request(MethodDescriptor<Message, Message> method, String name) throws IOException {
         Message prototype = Objects.requireNonNull(
                 ((PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype());
-        return JsonFormat.printer().print(MadeUpRequest.about(name, prototype.getDescriptorForType()));
+        return JsonFormat.printer().print(SampleRequest.about(name, prototype.getDescriptorForType()));
     }
 }

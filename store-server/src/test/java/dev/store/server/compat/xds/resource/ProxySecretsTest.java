@@ -8,9 +8,9 @@ import dev.store.server.compat.xds.EnvoyRules;
 import dev.store.server.compat.xds.ScriptedClient;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.compat.xds.v3.Secret;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestAccessControl;
+import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
-import dev.store.server.testing.TestRights;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -33,13 +33,13 @@ class ProxySecretsTest {
     @TempDir
     static Path directory;
 
-    private static TestAuthority ca;
+    private static TestCa ca;
     private static TestCluster cluster;
     private static final List<ManagedChannel> connections = new ArrayList<>();
 
     @BeforeAll
     static void start() throws IOException {
-        ca = new TestAuthority(directory, "ca");
+        ca = new TestCa(directory, "ca");
         ca.write("node", "CN=node", List.of("n1.member.store"));
         Files.createDirectory(directory.resolve("proxies"));
         Files.copy(directory.resolve("ca.crt"), directory.resolve("proxies/ca.pem"));
@@ -48,7 +48,7 @@ class ProxySecretsTest {
         Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         cluster = TestCluster.start(directory, 1, settings);
-        var unused = TestRights.enforce(cluster.node(0))
+        var unused = TestAccessControl.enforce(cluster.node(0))
                 .user("edge", "reader")
                 .user("nobody", "reader")
                 .user("boss", "administrator");

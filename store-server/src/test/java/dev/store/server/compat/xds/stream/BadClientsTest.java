@@ -8,7 +8,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.server.compat.xds.ScriptedClient;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -24,8 +24,8 @@ class BadClientsTest {
     private static final int MAX_SUBSCRIPTIONS = 2 * Limits.XDS_RESOURCES + 1_000;
 
     private final InMemoryControlPlane plane = new InMemoryControlPlane(MAX_SUBSCRIPTIONS);
-    private final AnswersTaken<DiscoveryResponse> bad = new AnswersTaken<>();
-    private final AnswersTaken<DiscoveryResponse> good = new AnswersTaken<>();
+    private final FakeResponseObserver<DiscoveryResponse> bad = new FakeResponseObserver<>();
+    private final FakeResponseObserver<DiscoveryResponse> good = new FakeResponseObserver<>();
     private SotwStream other;
 
     @BeforeEach
@@ -37,19 +37,19 @@ class BadClientsTest {
     /** Whatever the bad client did, the good client has the newest state, and got each change exactly once. */
     @AfterEach
     void assertTheGoodClientIsUnaffected() {
-        int before = good.answers.size();
+        int before = good.responses.size();
         plane.change("a", 9_999);
 
-        assertThat(good.answers).hasSize(before + 1);
+        assertThat(good.responses).hasSize(before + 1);
         assertThat(port(good)).isEqualTo(9_999);
         assertThat(other.whenClosed()).isNotDone();
     }
 
-    private static DiscoveryResponse last(AnswersTaken<DiscoveryResponse> call) {
-        return call.answers.get(call.answers.size() - 1);
+    private static DiscoveryResponse last(FakeResponseObserver<DiscoveryResponse> call) {
+        return call.responses.get(call.responses.size() - 1);
     }
 
-    private static int port(AnswersTaken<DiscoveryResponse> call) {
+    private static int port(FakeResponseObserver<DiscoveryResponse> call) {
         return ScriptedClient.as(ClusterLoadAssignment.class, last(call).getResources(0))
                 .getEndpoints(0)
                 .getLbEndpoints(0)
@@ -59,7 +59,7 @@ class BadClientsTest {
                 .getPortValue();
     }
 
-    private static ErrorCode code(AnswersTaken<DiscoveryResponse> call) {
+    private static ErrorCode code(FakeResponseObserver<DiscoveryResponse> call) {
         return GrpcErrors.fromGrpc(Objects.requireNonNull(call.failure)).code();
     }
 
@@ -71,7 +71,7 @@ class BadClientsTest {
             plane.change("a", i);
         }
 
-        assertThat(bad.answers).hasSize(100);
+        assertThat(bad.responses).hasSize(100);
         assertThat(stream.describe().getKinds(0).getRefusal()).hasSize(1_024);
     }
 
@@ -93,12 +93,12 @@ class BadClientsTest {
         for (int i = 2; i <= 100; i++) {
             plane.change("a", i);
         }
-        assertThat(bad.answers).hasSize(1);
+        assertThat(bad.responses).hasSize(1);
 
         bad.room = 1_000;
         stream.wake();
 
-        assertThat(bad.answers).hasSize(2);
+        assertThat(bad.responses).hasSize(2);
         assertThat(port(bad)).isEqualTo(100);
     }
 
@@ -130,8 +130,8 @@ class BadClientsTest {
         String[] names =
                 IntStream.range(0, Limits.XDS_RESOURCES).mapToObj(i -> "s" + i).toArray(String[]::new);
         assertThat(plane.connect(bad, names).whenClosed()).isNotDone();
-        assertThat(plane.connect(new AnswersTaken<>(), names).whenClosed()).isNotDone();
-        AnswersTaken<DiscoveryResponse> late = new AnswersTaken<>();
+        assertThat(plane.connect(new FakeResponseObserver<>(), names).whenClosed()).isNotDone();
+        FakeResponseObserver<DiscoveryResponse> late = new FakeResponseObserver<>();
         plane.connect(late, names);
 
         assertThat(code(late)).isEqualTo(ErrorCode.OVERLOADED);
@@ -155,7 +155,7 @@ class BadClientsTest {
 
     @Test
     void aClientThatDisconnectsLeavesNoState() {
-        plane.connect(new AnswersTaken<>());
+        plane.connect(new FakeResponseObserver<>());
         bad.room = 0;
         plane.connect(bad, "a", "b");
         assertThat(plane.hasSubscribers("b")).isTrue();

@@ -22,7 +22,7 @@ import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.CanaryPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
@@ -73,14 +73,14 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
     }
 
     /** Connects a client that has not sent a request yet. */
-    SotwStream connect(AnswersTaken<DiscoveryResponse> call) {
+    SotwStream connect(FakeResponseObserver<DiscoveryResponse> call) {
         SotwStream stream = new SotwStream(Caller.anonymous("", AdsService.XDS), call, context, Runnable::run);
         stream.start();
         return stream;
     }
 
     /** Connects a client that subscribes to the endpoints of services. */
-    SotwStream connect(AnswersTaken<DiscoveryResponse> call, String... names) {
+    SotwStream connect(FakeResponseObserver<DiscoveryResponse> call, String... names) {
         SotwStream stream = connect(call);
         stream.onNext(DiscoveryRequest.newBuilder()
                 .setNode(ScriptedClient.node("test"))

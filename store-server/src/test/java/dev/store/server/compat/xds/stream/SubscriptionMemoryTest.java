@@ -3,7 +3,7 @@ package dev.store.server.compat.xds.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
-import dev.store.server.testing.AnswersTaken;
+import dev.store.server.testing.FakeResponseObserver;
 import dev.store.server.testing.HeapUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +23,11 @@ class SubscriptionMemoryTest {
     private void connect() {
         for (int i = 0; i < CLIENTS; i++) {
             // Each client sends its own string objects, as it would over the network.
-            AnswersTaken<DiscoveryResponse> call = new AnswersTaken<>();
+            FakeResponseObserver<DiscoveryResponse> call = new FakeResponseObserver<>();
             clients.add(plane.connect(
                     call,
                     IntStream.range(0, NAMES).mapToObj(k -> "service-" + k).toArray(String[]::new)));
-            call.answers.clear();
+            call.responses.clear();
         }
     }
 

@@ -17,7 +17,7 @@ import dev.store.server.service.discovery.request.CheckId;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.settings.AddressRange;
 import dev.store.server.testing.Fuzz;
-import dev.store.server.testing.TestAuthority;
+import dev.store.server.testing.TestCa;
 import io.grpc.Server;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
@@ -72,7 +72,7 @@ class CheckProberTest {
 
     @Test
     void aCertificateIsVerifiedUnlessTheCheckSkipsThat() throws IOException {
-        X509Bundle certificate = new TestAuthority(directory, "ca").issue("CN=other", builder -> builder);
+        X509Bundle certificate = new TestCa(directory, "ca").issue("CN=other", builder -> builder);
         SslContextBuilder tls =
                 SslContextBuilder.forServer(certificate.getKeyPair().getPrivate(), certificate.getCertificatePath());
         Server grpc = NettyServerBuilder.forAddress(ANY_PORT)

@@ -36,7 +36,7 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.server.service.discovery.DiscoveryCalls;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.view.LiveInstance;
-import dev.store.server.testing.Forwarder;
+import dev.store.server.testing.TcpProxy;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
@@ -191,7 +191,7 @@ class RegistrationTest {
     void aCanceledRegistrationIsRolledBackEvenWithoutAResponse(TestInfo test) throws IOException {
         String service = service(test);
         String endpoint = member.clientEndpoint();
-        try (Forwarder door = Forwarder.to(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
+        try (TcpProxy door = TcpProxy.to(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
                 StoreClient far = StoreClient.builder()
                         .endpoints(door.endpoint())
                         .timeout(Duration.ofMillis(500))

@@ -13,14 +13,14 @@ import java.util.TreeMap;
  * The expected permission matrix in {@code who-may-call.txt}, with a line per method and a column for each of
  * {@link CallerKinds#ALL}.
  */
-public final class WhoMayCall {
+public final class PermissionMatrix {
     private static final String TABLE = "who-may-call.txt";
 
     private final Map<String, String> lines = new TreeMap<>();
 
     /** Reads the table. */
-    public WhoMayCall() {
-        try (InputStream table = Objects.requireNonNull(WhoMayCall.class.getResourceAsStream(TABLE), TABLE)) {
+    public PermissionMatrix() {
+        try (InputStream table = Objects.requireNonNull(PermissionMatrix.class.getResourceAsStream(TABLE), TABLE)) {
             new String(table.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -34,7 +34,7 @@ public final class WhoMayCall {
     }
 
     /** Describes how the results of a method's callers differ from the table; empty if they match. */
-    public String judge(String method, List<Boolean> passed) {
+    public String compare(String method, List<Boolean> passed) {
         String seen =
                 String.join(" ", passed.stream().map(pass -> pass ? "x" : "-").toList());
         String expected = lines.get(method);
@@ -47,7 +47,7 @@ public final class WhoMayCall {
     }
 
     /** Whether the table delegates all paths under this prefix to another test. */
-    public boolean isLookedAtElsewhere(String path) {
+    public boolean isTestedElsewhere(String path) {
         return path.endsWith("…") && lines.getOrDefault(path, "").startsWith("see ");
     }
 

@@ -13,19 +13,19 @@ import java.util.concurrent.ConcurrentHashMap;
  * A TCP proxy to another local port, like the port mapping of a router or container host. It can hang, so that the
  * target looks like a frozen machine whose connections stay open.
  */
-public final class Forwarder implements AutoCloseable {
+public final class TcpProxy implements AutoCloseable {
     private final ServerSocket entrance;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private boolean hangs;
 
-    private Forwarder(ServerSocket entrance, int target) {
+    private TcpProxy(ServerSocket entrance, int target) {
         this.entrance = entrance;
         this.target = target;
     }
 
-    public static Forwarder to(int target) throws IOException {
-        Forwarder forwarder = new Forwarder(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
+    public static TcpProxy to(int target) throws IOException {
+        TcpProxy forwarder = new TcpProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
         run("accept", forwarder::accept);
         return forwarder;
     }
@@ -46,7 +46,7 @@ public final class Forwarder implements AutoCloseable {
 
     /** Closes all current connections. New ones are accepted immediately. */
     public void drop() {
-        open.forEach(Forwarder::close);
+        open.forEach(TcpProxy::close);
     }
 
     private synchronized void pass() throws IOException {
@@ -109,7 +109,7 @@ public final class Forwarder implements AutoCloseable {
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
-        open.forEach(Forwarder::close);
+        open.forEach(TcpProxy::close);
         hang(false);
     }
 

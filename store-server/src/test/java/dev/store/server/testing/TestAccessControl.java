@@ -27,24 +27,24 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 
 /** Enforces access control on a test node, and creates roles and a token for each caller. */
-public final class TestRights {
+public final class TestAccessControl {
     private final TestCluster.Node node;
 
-    private TestRights(TestCluster.Node node) {
+    private TestAccessControl(TestCluster.Node node) {
         this.node = node;
     }
 
     /** Enforces access control from now on. The token {@code root} is an administrator. */
-    public static TestRights enforce(TestCluster.Node node) {
-        TestRights rights = new TestRights(node);
+    public static TestAccessControl enforce(TestCluster.Node node) {
+        TestAccessControl permissions = new TestAccessControl(node);
         Replica replica = node.server().replica();
         TestCluster.await("members that support access control", () -> {
             // Each log entry names the feature level at which it is applied, so this write may need retries.
-            rights.token("root", "administrator");
+            permissions.token("root", "administrator");
             return replica.featureLevel() >= FeatureLevel.ACCESS;
         });
-        rights.enforce();
-        return rights;
+        permissions.enforce();
+        return permissions;
     }
 
     /** Enforces access control again, in case a test has turned it off. */
@@ -59,7 +59,7 @@ public final class TestRights {
     }
 
     /** Creates or replaces a role. */
-    public TestRights role(String name, Grant... grants) {
+    public TestAccessControl role(String name, Grant... grants) {
         put(
                 RecordKey.of(RecordKind.ROLE, name),
                 AccessRoleRecord.newBuilder().addAllGrants(List.of(grants)).build());
@@ -67,7 +67,7 @@ public final class TestRights {
     }
 
     /** Creates a token, or replaces its roles. */
-    public TestRights token(String name, String... roles) {
+    public TestAccessControl token(String name, String... roles) {
         put(
                 RecordKey.of(RecordKind.TOKEN, name),
                 AccessTokenRecord.newBuilder()
@@ -78,7 +78,7 @@ public final class TestRights {
     }
 
     /** Creates a user that authenticates with a certificate. */
-    public TestRights user(String name, String... roles) {
+    public TestAccessControl user(String name, String... roles) {
         put(
                 RecordKey.of(RecordKind.USER, name),
                 AccessUserRecord.newBuilder().addAllRoles(List.of(roles)).build());

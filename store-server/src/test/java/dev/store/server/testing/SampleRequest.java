@@ -9,13 +9,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Generates a request of any type for a name. Every string field is that name, and every list has one element. */
-public final class MadeUpRequest {
+public final class SampleRequest {
     private static final int DEPTH = 4;
 
     /** Optional fields whose generated values would be rejected as invalid before authorization. */
     private static final Set<String> LEFT_OUT = Set.of("namespace", "operation", "read", "continuation");
 
-    private MadeUpRequest() {}
+    private SampleRequest() {}
 
     /** Generates a request for a name. */
     public static DynamicMessage about(String name, Descriptor type) {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A fake server call whose client reads only as many responses as the test allows. */
-public final class AnswersTaken<A> extends ServerCallStreamObserver<A> {
-    public final List<A> answers = new ArrayList<>();
+public final class FakeResponseObserver<A> extends ServerCallStreamObserver<A> {
+    public final List<A> responses = new ArrayList<>();
     public int room = Integer.MAX_VALUE;
     public boolean completed;
     /** Whether writes throw, as they do on a closed call. */
@@ -22,11 +22,11 @@ public final class AnswersTaken<A> extends ServerCallStreamObserver<A> {
     }
 
     @Override
-    public void onNext(A answer) {
+    public void onNext(A response) {
         if (broken) {
             throw new IllegalStateException("call was half-closed");
         }
-        answers.add(answer);
+        responses.add(response);
         room--;
     }
 

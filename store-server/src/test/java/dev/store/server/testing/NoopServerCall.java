@@ -6,10 +6,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /** A fake server call that has no client and ignores everything sent to it. */
-public final class SilentCall<Q, A> extends ServerCall<Q, A> {
+public final class NoopServerCall<Q, A> extends ServerCall<Q, A> {
     private final MethodDescriptor<Q, A> method;
 
-    public SilentCall(MethodDescriptor<Q, A> method) {
+    public NoopServerCall(MethodDescriptor<Q, A> method) {
         this.method = method;
     }
 

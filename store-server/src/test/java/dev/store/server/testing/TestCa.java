@@ -22,15 +22,15 @@ import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A certificate authority for tests, which writes ordinary PEM files. */
-public final class TestAuthority {
-    private final Path folder;
+public final class TestCa {
+    private final Path directory;
     private final X509Bundle ca;
 
     /**
-     * @param folder the directory for its files; the CA certificate is {@code NAME.crt}
+     * @param directory the directory for its files; the CA certificate is {@code NAME.crt}
      */
-    public TestAuthority(Path folder, String name) {
-        this.folder = folder;
+    public TestCa(Path directory, String name) {
+        this.directory = directory;
         this.ca = built(() -> new CertificateBuilder()
                 .ecp256()
                 .subject("CN=" + name)
@@ -96,7 +96,7 @@ public final class TestAuthority {
             BigInteger serial = certificate.getCertificate().getSerialNumber();
             list.addCRLEntry(serial, Date.from(Instant.now()), 0);
         }
-        replace(folder.resolve(file), built(() -> list.build(new JcaContentSignerBuilder("SHA256withECDSA")
+        replace(directory.resolve(file), built(() -> list.build(new JcaContentSignerBuilder("SHA256withECDSA")
                         .build(ca.getKeyPair().getPrivate()))
                 .getEncoded()));
     }
@@ -105,14 +105,14 @@ public final class TestAuthority {
     public Map<String, String> settings(String file, String mode) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("tls.mode", mode);
-        settings.put("tls.certificate", folder.resolve(file + ".crt").toString());
-        settings.put("tls.key", folder.resolve(file + ".key").toString());
-        settings.put("tls.authorities", folder.resolve("ca.crt").toString());
+        settings.put("tls.certificate", directory.resolve(file + ".crt").toString());
+        settings.put("tls.key", directory.resolve(file + ".key").toString());
+        settings.put("tls.authorities", directory.resolve("ca.crt").toString());
         return settings;
     }
 
     private void write(String file, String text) {
-        replace(folder.resolve(file), text.getBytes(StandardCharsets.US_ASCII));
+        replace(directory.resolve(file), text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Replaces a file atomically, because a node may read it at any time. */
