@@ -11,10 +11,10 @@ final class LocalCluster implements AutoCloseable {
     private static final int BASE_PORT = 24_700;
 
     private final Path store;
-    private final Path folder;
+    private final Path directory;
 
-    LocalCluster(Path folder) {
-        this.folder = folder;
+    LocalCluster(Path directory) {
+        this.directory = directory;
         store = Path.of("..", "..", "bin", "store").toAbsolutePath().normalize();
         run("cluster", "start", "--base-port", Integer.toString(BASE_PORT));
     }
@@ -29,10 +29,10 @@ final class LocalCluster implements AutoCloseable {
         command.addAll(List.of(arguments));
         try {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-            builder.environment().put("STORE_LOCAL_DIR", folder.toString());
+            builder.environment().put("STORE_LOCAL_DIR", directory.toString());
             builder.environment().put("STORE_ENDPOINTS", endpoints());
             // Use a file, because the nodes outlive the command and would keep a pipe open.
-            Path output = folder.resolveSibling("output-" + System.nanoTime());
+            Path output = directory.resolveSibling("output-" + System.nanoTime());
             Process process = builder.redirectOutput(output.toFile()).start();
             int code = process.waitFor();
             String text = java.nio.file.Files.readString(output, StandardCharsets.UTF_8);

@@ -15,8 +15,8 @@ class StarterIT extends NodeLossScenario {
     private LocalCluster cluster;
 
     @BeforeEach
-    void startCluster(@TempDir Path folder) {
-        cluster = new LocalCluster(folder.resolve("cluster"));
+    void startCluster(@TempDir Path directory) {
+        cluster = new LocalCluster(directory.resolve("cluster"));
     }
 
     @AfterEach
