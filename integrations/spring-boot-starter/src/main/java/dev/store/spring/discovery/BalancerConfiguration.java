@@ -16,7 +16,7 @@ class BalancerConfiguration {
     @Bean
     @ConditionalOnMissingBean(ReactorServiceInstanceLoadBalancer.class)
     StoreLoadBalancer storeLoadBalancer(
-            FollowedServices services, StoreProperties properties, Environment environment) {
+            BalancerCache services, StoreProperties properties, Environment environment) {
         return new StoreLoadBalancer(
                 services,
                 environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME),

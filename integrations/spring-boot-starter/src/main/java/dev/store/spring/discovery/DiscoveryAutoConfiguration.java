@@ -31,19 +31,19 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(DiscoveryProperties.class)
 class DiscoveryAutoConfiguration {
     @Bean
-    FollowedServices storeFollowedServices(StoreClient client, StoreProperties properties) {
-        return new FollowedServices(client, properties);
+    BalancerCache storeFollowedServices(StoreClient client, StoreProperties properties) {
+        return new BalancerCache(client, properties);
     }
 
     @Bean
     @ConditionalOnProperty(name = "spring.cloud.discovery.blocking.enabled", matchIfMissing = true)
-    StoreDiscoveryClient storeDiscoveryClient(FollowedServices services) {
+    StoreDiscoveryClient storeDiscoveryClient(BalancerCache services) {
         return new StoreDiscoveryClient(services);
     }
 
     @Bean
     @ConditionalOnProperty(name = "spring.cloud.discovery.reactive.enabled", matchIfMissing = true)
-    StoreReactiveDiscoveryClient storeReactiveDiscoveryClient(FollowedServices services) {
+    StoreReactiveDiscoveryClient storeReactiveDiscoveryClient(BalancerCache services) {
         return new StoreReactiveDiscoveryClient(services);
     }
 
@@ -83,8 +83,8 @@ class DiscoveryAutoConfiguration {
     @ConditionalOnClass(WebServerInitializedEvent.class)
     static class Web {
         @Bean
-        WebPort storeWebPort(ObjectProvider<OwnRegistration> own) {
-            return new WebPort(own);
+        WebServerPortListener storeWebPort(ObjectProvider<OwnRegistration> own) {
+            return new WebServerPortListener(own);
         }
     }
 }

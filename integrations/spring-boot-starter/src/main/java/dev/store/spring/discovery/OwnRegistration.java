@@ -79,7 +79,7 @@ public final class OwnRegistration implements Registration {
 
     @Override
     public String getScheme() {
-        return settings.secure() ? FoundInstance.HTTPS : "http";
+        return settings.secure() ? StoreServiceInstance.HTTPS : "http";
     }
 
     @Override

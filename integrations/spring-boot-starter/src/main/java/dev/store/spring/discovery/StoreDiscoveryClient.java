@@ -6,9 +6,9 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /** The blocking Spring Cloud discovery client for Store. */
 final class StoreDiscoveryClient implements DiscoveryClient {
-    private final FollowedServices services;
+    private final BalancerCache services;
 
-    StoreDiscoveryClient(FollowedServices services) {
+    StoreDiscoveryClient(BalancerCache services) {
         this.services = services;
     }
 

@@ -26,7 +26,7 @@ final class StoreLoadBalancer
         implements ReactorServiceInstanceLoadBalancer, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
     private static final String NO_HINT = "default";
 
-    private final FollowedServices services;
+    private final BalancerCache services;
     private final String service;
     private final Duration pickTimeout;
     private final Duration callTimeout;
@@ -36,7 +36,7 @@ final class StoreLoadBalancer
      *
      * @param callTimeout after this time, a call whose outcome has not been reported counts as failed
      */
-    StoreLoadBalancer(FollowedServices services, String service, Duration pickTimeout, Duration callTimeout) {
+    StoreLoadBalancer(BalancerCache services, String service, Duration pickTimeout, Duration callTimeout) {
         this.services = services;
         this.service = service;
         this.pickTimeout = pickTimeout;
@@ -44,7 +44,7 @@ final class StoreLoadBalancer
     }
 
     /** An instance that was chosen for a call. The call counts against the policy's limits until {@link #end}. */
-    private static final class Chosen extends FoundInstance {
+    private static final class Chosen extends StoreServiceInstance {
         private final ServiceBalancer.Pick pick;
         private final Disposable.Swap timer = Disposables.swap();
 

@@ -7,9 +7,9 @@ import reactor.core.publisher.Mono;
 
 /** The reactive Spring Cloud discovery client for Store. */
 final class StoreReactiveDiscoveryClient implements ReactiveDiscoveryClient {
-    private final FollowedServices services;
+    private final BalancerCache services;
 
-    StoreReactiveDiscoveryClient(FollowedServices services) {
+    StoreReactiveDiscoveryClient(BalancerCache services) {
         this.services = services;
     }
 

@@ -101,7 +101,7 @@ class DiscoveryTest {
                 .withPropertyValues("store.discovery.register=true", "spring.cloud.discovery.enabled=false")
                 .run(context -> assertThat(context)
                         .doesNotHaveBean(AutoRegistration.class)
-                        .doesNotHaveBean(FollowedServices.class));
+                        .doesNotHaveBean(BalancerCache.class));
     }
 
     private static int status(ApplicationContext context) {

@@ -18,21 +18,21 @@ import org.springframework.cloud.client.ServiceInstance;
  * An LRU cache of balancers for the services that the application has looked up. Each watches its service, so later
  * lookups make no network call. Thread-safe.
  */
-final class FollowedServices implements AutoCloseable {
+final class BalancerCache implements AutoCloseable {
     /** Maximum number of services. Beyond it, the least recently used one is closed. */
-    private static final int MOST = 1_000;
+    private static final int MAX_SERVICES = 1_000;
 
     private final StoreClient client;
     private final BalancerOptions options;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** Guarded by itself. */
     private final Map<String, ServiceBalancer> followed = new LinkedHashMap<>(16, 0.75f, true);
 
-    FollowedServices(StoreClient client, StoreProperties properties) {
+    BalancerCache(StoreClient client, StoreProperties properties) {
         this.client = client;
         this.options = BalancerOptions.DEFAULT.inZone(properties.zone(), properties.region());
-        this.patience = properties.timeout();
+        this.timeout = properties.timeout();
     }
 
     /** Returns the balancer of a service, and creates it on first use. */
@@ -42,7 +42,7 @@ final class FollowedServices implements AutoCloseable {
             if (known == null) {
                 known = client.services().balancer(service, options);
                 followed.put(service, known);
-                if (followed.size() > MOST) {
+                if (followed.size() > MAX_SERVICES) {
                     String eldest = followed.keySet().iterator().next();
                     ServiceBalancer last = followed.remove(eldest);
                     if (last != null) {
@@ -58,7 +58,7 @@ final class FollowedServices implements AutoCloseable {
     CompletableFuture<List<ServiceInstance>> instances(String service) {
         ServiceBalancer balancer = balancer(service);
         return balancer.ready()
-                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(first -> {
                     ServiceState now = balancer.state();
                     return callable(now == null ? first : now);
@@ -70,7 +70,7 @@ final class FollowedServices implements AutoCloseable {
         return state.instances().stream()
                 .filter(instance -> !instance.draining())
                 .filter(instance -> state.isProtected() || instance.health() != Health.CRITICAL)
-                .map(instance -> (ServiceInstance) new FoundInstance(instance))
+                .map(instance -> (ServiceInstance) new StoreServiceInstance(instance))
                 .toList();
     }
 

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Adapts a Store instance to Spring Cloud's {@code ServiceInstance}. */
-class FoundInstance implements org.springframework.cloud.client.ServiceInstance {
+class StoreServiceInstance implements org.springframework.cloud.client.ServiceInstance {
     /** The name of a port that speaks HTTPS. */
     static final String HTTPS = "https";
 
@@ -15,7 +15,7 @@ class FoundInstance implements org.springframework.cloud.client.ServiceInstance 
 
     private final ServiceInstance instance;
 
-    FoundInstance(ServiceInstance instance) {
+    StoreServiceInstance(ServiceInstance instance) {
         this.instance = instance;
     }
 
@@ -60,7 +60,7 @@ class FoundInstance implements org.springframework.cloud.client.ServiceInstance 
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof FoundInstance that && instance.equals(that.instance);
+        return other instanceof StoreServiceInstance that && instance.equals(that.instance);
     }
 
     @Override

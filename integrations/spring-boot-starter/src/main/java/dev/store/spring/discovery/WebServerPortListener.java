@@ -5,10 +5,10 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
 
 /** Passes the web server's port to the registration, ignoring the actuator's management port. */
-final class WebPort implements ApplicationListener<WebServerInitializedEvent> {
+final class WebServerPortListener implements ApplicationListener<WebServerInitializedEvent> {
     private final ObjectProvider<OwnRegistration> own;
 
-    WebPort(ObjectProvider<OwnRegistration> own) {
+    WebServerPortListener(ObjectProvider<OwnRegistration> own) {
         this.own = own;
     }
 
