@@ -262,7 +262,7 @@
                   <arg value="-c"/>
                   <arg value="git --git-dir=.git rev-parse --short=12 HEAD 2>/dev/null || true"/>
                 </exec>
-                <replaceregexp file="${project.build.outputDirectory}/dev/store/server/version.properties" match="commit=.*" replace="commit=${store.commit}"/>
+                <replaceregexp file="${project.build.outputDirectory}/dev/store/server/process/runtime/version.properties" match="commit=.*" replace="commit=${store.commit}"/>
               </target>
             </configuration>
           </execution>

@@ -5,7 +5,7 @@
   THINK HARD ABOUT THE LAYERING OF THE PROJECT BEFORE CHANGING THIS FILE.
 
   store-api <- store-raft <- store-server; store-cli, jepsen-tests and the starter for Spring see store-api only; bench sees store-api and
-  store-raft. Data comes back up only through a listener registered at start.
+  store-raft. A lower layer calls a higher one only through a listener that was registered at start.
 -->
 <import-control pkg="dev.store" strategyOnMismatch="allowed">
   <disallow pkg="dev.store"/>
@@ -21,11 +21,11 @@
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
-    <!-- No sockets of its own. -->
+    <!-- The server provides the connections. -->
     <disallow pkg="io.grpc"/>
     <disallow pkg="org.apache.ratis"/>
     <subpackage name="consensus" strategyOnMismatch="allowed">
-      <!-- The one door to Ratis. From top to bottom, none of its packages imports one above it. -->
+      <!-- The only code that uses Ratis. No subpackage imports one that is listed above it. -->
       <allow pkg="org.apache.ratis"/>
       <subpackage name="replication" strategyOnMismatch="allowed">
         <disallow pkg="dev.store.raft.consensus.membership"/>
@@ -37,13 +37,13 @@
         <disallow regex="true"
             pkg="dev\.store\.raft\.consensus\.(membership|replication|snapshot|proposal|read|transport)"/>
       </subpackage>
-      <subpackage name="(folder|internals)" regex="true" strategyOnMismatch="allowed">
+      <subpackage name="(datadir|internals)" regex="true" strategyOnMismatch="allowed">
         <disallow regex="true"
             pkg="dev\.store\.raft\.consensus\.(membership|replication|snapshot|proposal|read|transport|leadership|log)"/>
       </subpackage>
     </subpackage>
     <subpackage name="keyspace" strategyOnMismatch="allowed">
-      <!-- The deterministic core: it knows neither consensus nor logging. -->
+      <!-- The deterministic state machine uses neither consensus nor logging. -->
       <disallow pkg="org.apache.ratis"/>
       <disallow pkg="org.slf4j"/>
     </subpackage>
@@ -93,7 +93,7 @@
     <allow pkg="dev.store.cli"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
-    <!-- Only its tests can see Netty: they serve with what members serve with. -->
+    <!-- Only tests may use Netty, to start a server like a real member. -->
     <allow class="io.grpc.netty.NettyServerBuilder"/>
     <disallow pkg="io.grpc.netty"/>
   </subpackage>
@@ -106,7 +106,7 @@
     <disallow pkg="dev.store"/>
   </subpackage>
 
-  <!-- The server runs in a class loader of its own. JUnit and Spring are optional, so each stays in its package. -->
+  <!-- The server runs in a separate class loader. JUnit and Spring are optional, so each stays in its package. -->
   <subpackage name="testing" strategyOnMismatch="allowed">
     <allow pkg="dev.store.testing"/>
     <allow pkg="dev.store.api"/>

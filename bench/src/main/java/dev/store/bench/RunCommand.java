@@ -159,12 +159,14 @@ final class RunCommand implements Callable<Integer> {
         List<Measurement> measurements = new ArrayList<>();
         Duration warm = Duration.ofSeconds(warmUp);
         LoadDriver driver = new LoadDriver(servers, System.err);
-        ClientCredentials credentials = new ClientCredentials(authorities, certificate, key, ClientCredentials.token(token));
+        ClientCredentials credentials =
+                new ClientCredentials(authorities, certificate, key, ClientCredentials.token(token));
         try (Connections open = new Connections(targets, connections, threads, credentials)) {
             for (String name : workloads) {
                 // Only the first workload runs on a cold cluster.
                 boolean cold = measurements.isEmpty() && !servers.pids().isEmpty() && warm.compareTo(COLD) >= 0;
-                LoadPlan plan = new LoadPlan(clients, rate, warm, Duration.ofSeconds(seconds), cold ? COLD : Duration.ZERO);
+                LoadPlan plan =
+                        new LoadPlan(clients, rate, warm, Duration.ofSeconds(seconds), cold ? COLD : Duration.ZERO);
                 try (Workload workload = Workloads.named(name, open, settings, clients, driver)) {
                     measurements.addAll(driver.run(workload, plan));
                 }

@@ -55,7 +55,8 @@ final class RunCommand implements Callable<Integer> {
         runner.prepare();
         Path directory = options.directory(cells.get(0).name());
         // A single workload writes to the directory itself. Several workloads each get a subdirectory.
-        List<RunResult> outcomes = runner.run(cells, cell -> cells.size() == 1 ? directory : directory.resolve(cell.name()));
+        List<RunResult> outcomes =
+                runner.run(cells, cell -> cells.size() == 1 ? directory : directory.resolve(cell.name()));
         System.out.println(HtmlReport.write(
                 outcomes.stream()
                         .map(outcome -> HtmlReport.Section.of(

@@ -43,7 +43,8 @@ final class SeededBugsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         new Runner(System.out, options.namespaces(), SeededDefects.NONE).prepare();
-        List<SeededBugRunner.Detection> catches = new SeededBugRunner(System.out, options.namespaces(), seconds, attempts)
+        List<SeededBugRunner.Detection> catches = new SeededBugRunner(
+                        System.out, options.namespaces(), seconds, attempts)
                 .run(only, options.seed(), options.directory("seeded-bugs"));
         long caught = catches.stream().filter(SeededBugRunner.Detection::caught).count();
         System.out.println();

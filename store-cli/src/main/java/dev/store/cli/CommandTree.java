@@ -69,7 +69,8 @@ final class CommandTree {
         String[] words = CommandAliases.expand(args);
         // Building all commands takes longer than running one. Only completion, help and suggestions need them all.
         boolean one = words.length > 0 && TOP_LEVEL_COMMANDS.containsKey(words[0]) && !words[0].equals("completion");
-        return build(one ? List.of(words[0]) : TOP_LEVEL_COMMANDS.keySet(), context).execute(words);
+        return build(one ? List.of(words[0]) : TOP_LEVEL_COMMANDS.keySet(), context)
+                .execute(words);
     }
 
     /** Builds the tree with all commands. */

@@ -48,8 +48,8 @@ final class Suggestions {
                         ? command.optionsMap().keySet()
                         : command.subcommands().keySet());
         int maxDistance = Math.max(1, typed.length() / 3);
-        names.removeIf(
-                name -> EditDistance.between(typed, name) > maxDistance && !(typed.length() > 2 && name.startsWith(typed)));
+        names.removeIf(name ->
+                EditDistance.between(typed, name) > maxDistance && !(typed.length() > 2 && name.startsWith(typed)));
         names.sort(Comparator.<String>comparingInt(name -> EditDistance.between(typed, name))
                 .thenComparing(name -> name));
         return names.isEmpty()

@@ -66,8 +66,8 @@ final class VersionCommand extends CallCommand {
         Map<String, StatusResponse> versions = new LinkedHashMap<>();
         List<Endpoint> endpoints = cluster.endpoints(context.environment());
         for (Endpoint endpoint : endpoints) {
-            try (BlockingClient each =
-                    calls(List.of(endpoint), cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
+            try (BlockingClient each = calls(
+                    List.of(endpoint), cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
                 versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {
                 // Members that do not respond are omitted.

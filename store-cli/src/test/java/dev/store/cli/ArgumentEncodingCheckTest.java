@@ -33,7 +33,8 @@ class ArgumentEncodingCheckTest {
     void theReplacementCharacterItselfMayBeTyped() throws IOException {
         Path utf8 = typed("store\0put\0\uFFFD\0".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "\uFFFD"}, utf8)).isNull();
+        assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "\uFFFD"}, utf8))
+                .isNull();
         assertThat(ArgumentEncodingCheck.findError(new String[] {"put", "\uFFFD"}, directory.resolve("none")))
                 .isNotNull();
     }

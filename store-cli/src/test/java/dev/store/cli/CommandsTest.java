@@ -267,18 +267,13 @@ class CommandsTest {
 
     @Test
     void rangePrintsJsonKeysAndCounts() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(KVGrpc.getRangeMethod(), q -> RangeResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .setResult(
-                                q.getRange().getCountOnly()
-                                        ? RangeResult.newBuilder()
-                                                .setRevision(42)
-                                                .setCount(7)
-                                        : RangeResult.newBuilder()
-                                                .setRevision(42)
-                                                .addEntries(entry("a\n", "1")))
-                        .build()))) {
+        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getRangeMethod(), q -> RangeResponse.newBuilder()
+                .setHeader(HEADER)
+                .setResult(
+                        q.getRange().getCountOnly()
+                                ? RangeResult.newBuilder().setRevision(42).setCount(7)
+                                : RangeResult.newBuilder().setRevision(42).addEntries(entry("a\n", "1")))
+                .build()))) {
             assertThat(CommandRun.against(member.endpoint())
                             .run("range", "a", "--prefix", "-o", "json", "--keys-only")
                             .out())
@@ -302,8 +297,9 @@ class CommandsTest {
                 .setHeader(HEADER)
                 .setResult(TxnResult.newBuilder().setSucceeded(q.getTxn().getComparesCount() == 0))
                 .build()))) {
-            CommandRun held =
-                    CommandRun.against(member.endpoint()).withInput("\nput a b\n").run("txn");
+            CommandRun held = CommandRun.against(member.endpoint())
+                    .withInput("\nput a b\n")
+                    .run("txn");
             CommandRun failed = CommandRun.against(member.endpoint())
                     .withInput("{\"compare\":[{\"key\":\"a\",\"field\":\"version\",\"value\":0}]}")
                     .run("txn", "-o", "json");

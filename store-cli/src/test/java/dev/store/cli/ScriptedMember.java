@@ -55,7 +55,8 @@ public final class ScriptedMember implements AutoCloseable {
     }
 
     /** Starts a TLS member that handles the given methods. */
-    public static ScriptedMember startWithTls(ServerCredentials credentials, Stub<?, ?>... responses) throws IOException {
+    public static ScriptedMember startWithTls(ServerCredentials credentials, Stub<?, ?>... responses)
+            throws IOException {
         return new ScriptedMember(credentials, List.of(responses));
     }
 

@@ -29,7 +29,8 @@ public record FollowerStatus(
     }
 
     /** A response in which no member may start empty. */
-    public FollowerStatus(String member, long term, String leader, long sinceHeartbeatMs, long lastTerm, long lastIndex) {
+    public FollowerStatus(
+            String member, long term, String leader, long sinceHeartbeatMs, long lastTerm, long lastIndex) {
         this(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, List.of());
     }
 

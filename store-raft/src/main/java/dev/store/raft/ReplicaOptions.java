@@ -42,7 +42,8 @@ public record ReplicaOptions(
     }
 
     /** Returns options with the defaults for a low-latency network. */
-    public static ReplicaOptions of(PeerAddress self, UUID groupId, List<PeerAddress> initialMembers, Path dataDirectory) {
+    public static ReplicaOptions of(
+            PeerAddress self, UUID groupId, List<PeerAddress> initialMembers, Path dataDirectory) {
         return new ReplicaOptions(
                 self,
                 groupId,

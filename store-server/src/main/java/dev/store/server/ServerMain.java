@@ -77,7 +77,8 @@ public final class ServerMain {
             return ExitCode.OK;
         }
         if (command.action() == Action.VERSION) {
-            out.println("store " + ServerVersion.current() + " (Java " + Runtime.version() + ") commit " + ServerVersion.commit());
+            out.println("store " + ServerVersion.current() + " (Java " + Runtime.version() + ") commit "
+                    + ServerVersion.commit());
             return ExitCode.OK;
         }
         EffectiveSettings effective =

@@ -339,7 +339,9 @@ public final class StoreServer implements AutoCloseable {
                 new ResponseHeaders(replica),
                 replica.watchHub(),
                 memory,
-                () -> modules.stream().flatMap(module -> module.problems().stream()).toList(),
+                () -> modules.stream()
+                        .flatMap(module -> module.problems().stream())
+                        .toList(),
                 () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAt),
                 members.tls());
     }

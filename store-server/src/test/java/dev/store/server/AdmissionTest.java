@@ -110,7 +110,8 @@ class AdmissionTest {
         assertThat(admitted).containsExactly("store.v1.KV/Get");
     }
 
-    private static <Q, A> void call(ReadinessInterceptor admission, MethodDescriptor<Q, A> method, List<String> admitted) {
+    private static <Q, A> void call(
+            ReadinessInterceptor admission, MethodDescriptor<Q, A> method, List<String> admitted) {
         ServerCall<Q, A> call = new NoopServerCall<>(method);
         var unused = admission.interceptCall(call, new Metadata(), (passed, headers) -> {
             admitted.add(passed.getMethodDescriptor().getFullMethodName());

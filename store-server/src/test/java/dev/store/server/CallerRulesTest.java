@@ -34,8 +34,8 @@ class CallerRulesTest {
                         "ClientList.java",
                         "ForwardingService.java",
                         "MemberService.java",
-                        "ReceiptSurvey.java",
-                        "VoucherService.java");
+                        "PeerCallbackService.java",
+                        "RolloutStatusCollector.java");
     }
 
     private static List<String> filesWith(Pattern pattern) throws IOException {

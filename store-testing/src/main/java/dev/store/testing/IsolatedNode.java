@@ -18,7 +18,7 @@ final class IsolatedNode {
         this.name = name;
         Map<String, String> copy = new LinkedHashMap<>(settings);
         ClassLoader loader = ServerRuntime.get().loader();
-        this.node = join(submit(() -> loader.loadClass("dev.store.server.EmbeddedNode")
+        this.node = join(submit(() -> loader.loadClass("dev.store.server.process.EmbeddedNode")
                 .getConstructor(Map.class)
                 .newInstance(copy)));
     }

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * @param times the warm-up and measurement durations
  * @param sizes the size of the data
  */
-public record ComparisonConfig(Path home, List<SystemUnderTest> peers, List<Job> jobs, int blocks, Times times, Sizes sizes) {
+public record ComparisonConfig(
+        Path home, List<SystemUnderTest> peers, List<Job> jobs, int blocks, Times times, Sizes sizes) {
     /** Estimated time to start and stop a cluster, and to wait until the machine is idle. */
     private static final int START_SECONDS = 12;
     /** Estimated rate of preloading keys. */

@@ -178,7 +178,8 @@ final class EventStage {
                 .orElseThrow(() -> new IllegalStateException("this system has no put workload"))) {
             driver.run(
                     workload,
-                    new LoadPlan(WARMING.clients(), 0, Duration.ZERO, setup.times().fresh(), Duration.ZERO));
+                    new LoadPlan(
+                            WARMING.clients(), 0, Duration.ZERO, setup.times().fresh(), Duration.ZERO));
         }
     }
 

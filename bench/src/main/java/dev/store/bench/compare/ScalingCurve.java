@@ -101,8 +101,10 @@ final class ScalingCurve {
         return results.setup().jobs().stream()
                 .map(Job::type)
                 .distinct()
-                .filter(work ->
-                        new ScalingCurve(results, work, Metric.PER_SECOND).lines().size() >= MIN_POINTS)
+                .filter(work -> new ScalingCurve(results, work, Metric.PER_SECOND)
+                                .lines()
+                                .size()
+                        >= MIN_POINTS)
                 .sorted(Comparator.naturalOrder())
                 .toList();
     }

@@ -39,7 +39,8 @@ final class SummaryTable {
         List<String> cells = new ArrayList<>(List.of(row));
         List<List<Double>> columns =
                 peers.stream().map(peer -> values.getOrDefault(peer, List.of())).toList();
-        columns.forEach(column -> cells.add(MedianRange.shorten(MedianRange.of(column).median())));
+        columns.forEach(
+                column -> cells.add(MedianRange.shorten(MedianRange.of(column).median())));
         List<Double> base = columns.get(0);
         for (List<Double> column : columns.subList(1, columns.size())) {
             List<Double> factors = IntStream.range(0, base.size())

@@ -67,7 +67,8 @@ public final class BlockingQueryBenchmark {
             int service = i % indexes.length;
             String path = Catalog.path(name(service)) + "?wait=10m&index=" + indexes[service];
             waiting.get(service)
-                    .add(waiters.send(i, "GET", path, "").thenAccept((Response response) -> completed.incrementAndGet()));
+                    .add(waiters.send(i, "GET", path, "")
+                            .thenAccept((Response response) -> completed.incrementAndGet()));
         }
         return waiting;
     }

@@ -63,7 +63,11 @@ public final class EtcdSession implements Session {
                     case PUT_KEYS -> Workload.of(name, keys.put());
                     case READ_PAGES -> Workload.of(name, keys.pages());
                     case LOCK, LOCK_CONTENDED ->
-                        new EtcdLocks(connections, job.clients(), job.type() == WorkloadType.LOCK_CONTENDED, driver.timings());
+                        new EtcdLocks(
+                                connections,
+                                job.clients(),
+                                job.type() == WorkloadType.LOCK_CONTENDED,
+                                driver.timings());
                     case REGISTER -> Workload.of(name, leases.register());
                     case KEEPALIVE -> new EtcdKeepAlives(connections, job.clients(), true);
                     case KEEPALIVE_STREAM -> new EtcdKeepAlives(connections, job.clients(), false);

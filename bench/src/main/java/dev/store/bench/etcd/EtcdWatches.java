@@ -75,7 +75,10 @@ final class EtcdWatches implements FanOutWorkload.Protocol {
         connections.call(
                 client,
                 KVGrpc.getPutMethod(),
-                PutRequest.newBuilder().setKey(FanOutWorkload.KEY).setValue(value).build(),
+                PutRequest.newBuilder()
+                        .setKey(FanOutWorkload.KEY)
+                        .setValue(value)
+                        .build(),
                 done);
     }
 

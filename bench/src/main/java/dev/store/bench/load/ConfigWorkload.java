@@ -41,7 +41,8 @@ final class ConfigWorkload implements Workload {
     public void prepare() {
         CountDownLatch inStep = new CountDownLatch(settings.watchers());
         for (int i = 0; i < settings.watchers(); i++) {
-            streams.add(ConfigSubscriber.open(connections.of(i), "subscriber-" + i, key(0), new SubscriberListener(inStep)));
+            streams.add(ConfigSubscriber.open(
+                    connections.of(i), "subscriber-" + i, key(0), new SubscriberListener(inStep)));
         }
         try {
             if (!inStep.await(60, TimeUnit.SECONDS)) {

@@ -94,8 +94,7 @@ public final class Connections implements AutoCloseable {
         ClientCalls.asyncUnaryCall(
                 of(client)
                         .newCall(
-                                method,
-                                CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)),
+                                method, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)),
                 request,
                 new StreamObserver<>() {
                     @Override

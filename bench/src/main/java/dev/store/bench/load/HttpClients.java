@@ -54,7 +54,8 @@ public final class HttpClients implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel opened) {
                         opened.pipeline()
-                                .addLast(new HttpClientCodec(), new HttpObjectAggregator(MAX_RESPONSE_BYTES), responses);
+                                .addLast(
+                                        new HttpClientCodec(), new HttpObjectAggregator(MAX_RESPONSE_BYTES), responses);
                     }
                 })
                 .connect(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)))

@@ -30,7 +30,8 @@ final class KvWorkload implements Workload {
     private final LoadSettings settings;
     private final Operation operation;
 
-    private KvWorkload(String name, Connections connections, LoadSettings settings, DataGenerator data, Operation operation) {
+    private KvWorkload(
+            String name, Connections connections, LoadSettings settings, DataGenerator data, Operation operation) {
         this.name = name;
         this.connections = connections;
         this.settings = settings;

@@ -81,7 +81,8 @@ final class WatchWorkload implements Workload {
 
     private void open(int number, int watches, CountDownLatch created) {
         StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(
-                connections.of(number).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT), new ResponseObserver(created));
+                connections.of(number).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT),
+                new ResponseObserver(created));
         streams.add(requests);
         for (int i = 0; i < watches; i++) {
             requests.onNext(WatchRequest.newBuilder()

@@ -53,7 +53,8 @@ public final class PropagationBenchmark implements AutoCloseable {
             finders.put("Eureka", InstanceLookup.ofHttp(httpReader, "/eureka/apps/", ""));
             finders.put("http_sd", InstanceLookup.ofHttp(httpReader, "/sd/prometheus?passing=true&service=", ""));
             finders.put("DNS", InstanceLookup.ofDns(name));
-            finders.forEach((protocol, finder) -> delays.put(protocol, PropagationDelay.of(service, registrar, finder, times)));
+            finders.forEach(
+                    (protocol, finder) -> delays.put(protocol, PropagationDelay.of(service, registrar, finder, times)));
         }
         return delays;
     }

@@ -125,7 +125,8 @@ public final class Report {
             for (String name : workloads) {
                 boolean cold = fresh && settings.load() == 0 && warmUp.compareTo(COLD) >= 0;
                 fresh = false;
-                LoadPlan plan = new LoadPlan(shape.clients(), shape.rate(), warmUp, measured, cold ? COLD : Duration.ZERO);
+                LoadPlan plan =
+                        new LoadPlan(shape.clients(), shape.rate(), warmUp, measured, cold ? COLD : Duration.ZERO);
                 try (Workload workload = Workloads.named(name, open, settings, shape.clients(), driver)) {
                     for (Measurement measurement : driver.run(workload, plan)) {
                         measurements.add(named(

@@ -59,7 +59,8 @@ public final class StoreSession implements Session {
                         job.clients(),
                         driver.timings()));
             case CONFIG_PUSH ->
-                Optional.of(new FanOutWorkload(new StoreConfigs(connections), settings, job.clients(), driver.timings()));
+                Optional.of(
+                        new FanOutWorkload(new StoreConfigs(connections), settings, job.clients(), driver.timings()));
             case WATCH_CREATE -> Optional.of(StoreWatches.cycles(name, connections, job.clients()));
             case PUT_IDLE_WATCHES ->
                 Optional.of(new IdleWatchesWorkload(

@@ -106,8 +106,9 @@ public final class ProxyFleet implements AutoCloseable {
         for (int i = 0; i < changes; i++) {
             int endpoint = i % registrar.services();
             String service = EndpointWriter.service(endpoint);
-            int subscribers = (int)
-                    proxies.stream().filter(proxy -> proxy.subscribesTo(service)).count();
+            int subscribers = (int) proxies.stream()
+                    .filter(proxy -> proxy.subscribesTo(service))
+                    .count();
             ChangeTracker next = new ChangeTracker(service, subscribers, times);
             change = next;
             var unused = registrar.register(service, endpoint, nextPort()).join();

@@ -95,8 +95,8 @@ final class ZookeeperKv {
                             if (ResultCodes.isOk(code)) {
                                 created.complete(true);
                             } else {
-                                created.completeExceptionally(
-                                        new IllegalStateException("multi: " + ResultCodes.name(code) + " (expected: OK)"));
+                                created.completeExceptionally(new IllegalStateException(
+                                        "multi: " + ResultCodes.name(code) + " (expected: OK)"));
                             }
                         },
                         null);

@@ -13,8 +13,8 @@ class ComparePageTest {
     private static final Job PUT = new Job(WorkloadType.PUT, 64, 8);
     private static final Job RECOVERY = new Job(WorkloadType.RECOVERY_POLLING, 1, 1);
 
-    private final Results results = new Results(
-            ResultsTest.setup(List.of(PUT, new Job(WorkloadType.PUT, 1, 1), new Job(WorkloadType.PUT, 1_000, 100), RECOVERY)));
+    private final Results results = new Results(ResultsTest.setup(
+            List.of(PUT, new Job(WorkloadType.PUT, 1, 1), new Job(WorkloadType.PUT, 1_000, 100), RECOVERY)));
 
     @Test
     void pageShowsResultsWithFactorsAndIsSelfContained() {
@@ -47,7 +47,8 @@ class ComparePageTest {
     void curveNeedsThreeDifferentSizes() {
         full(PUT, 1_000, 2_500);
         full(new Job(WorkloadType.PUT, 1, 1), 100, 90);
-        assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg()).isEmpty();
+        assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg())
+                .isEmpty();
 
         full(new Job(WorkloadType.PUT, 1_000, 100), 1_600, 4_000);
         assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg())

@@ -19,7 +19,8 @@ class ResultsTest {
     private final Results results = new Results(setup(List.of(PUT)));
 
     static ComparisonConfig setup(List<Job> jobs) {
-        ComparisonConfig.Times times = new ComparisonConfig.Times(Duration.ofSeconds(30), Duration.ofSeconds(8), Duration.ofSeconds(10));
+        ComparisonConfig.Times times =
+                new ComparisonConfig.Times(Duration.ofSeconds(30), Duration.ofSeconds(8), Duration.ofSeconds(10));
         return new ComparisonConfig(
                 Path.of("home"),
                 List.of(SystemUnderTest.ETCD, SystemUnderTest.STORE_ETCD, SystemUnderTest.ZOOKEEPER),
@@ -36,8 +37,10 @@ class ResultsTest {
         took(2, 500, 1_100);
         took(3, 100, 190);
 
-        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND)).contains(new MedianRange(2.0, 1.9, 2.2));
-        assertThat(results.spread(LINE, SystemUnderTest.ETCD, Metric.PER_SECOND)).contains(new MedianRange(500, 100, 1_000));
+        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND))
+                .contains(new MedianRange(2.0, 1.9, 2.2));
+        assertThat(results.spread(LINE, SystemUnderTest.ETCD, Metric.PER_SECOND))
+                .contains(new MedianRange(500, 100, 1_000));
     }
 
     @Test
@@ -45,16 +48,20 @@ class ResultsTest {
         took(1, 1_000, 2_000);
         add(2, SystemUnderTest.STORE_ETCD, 8_000);
 
-        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND)).contains(new MedianRange(2, 2, 2));
-        assertThat(results.spread(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND)).contains(new MedianRange(5_000, 2_000, 8_000));
+        assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND))
+                .contains(new MedianRange(2, 2, 2));
+        assertThat(results.spread(LINE, SystemUnderTest.STORE_ETCD, Metric.PER_SECOND))
+                .contains(new MedianRange(5_000, 2_000, 8_000));
     }
 
     @Test
     void systemWithoutSamplesHasNoResultOrFactor() {
         took(1, 1_000, 2_000);
 
-        assertThat(results.spread(LINE, SystemUnderTest.ZOOKEEPER, Metric.PER_SECOND)).isEmpty();
-        assertThat(results.ratio(LINE, SystemUnderTest.ZOOKEEPER, Metric.PER_SECOND)).isEmpty();
+        assertThat(results.spread(LINE, SystemUnderTest.ZOOKEEPER, Metric.PER_SECOND))
+                .isEmpty();
+        assertThat(results.ratio(LINE, SystemUnderTest.ZOOKEEPER, Metric.PER_SECOND))
+                .isEmpty();
         assertThat(results.ratio(LINE, SystemUnderTest.STORE_ETCD, Metric.DISK)).isEmpty();
     }
 

@@ -15,7 +15,8 @@ class DataGeneratorTest {
         assertThat(data.key(255).size()).isEqualTo(8);
         assertThat(ByteString.unsignedLexicographicalComparator().compare(data.key(255), data.key(256)))
                 .isNegative();
-        assertThat(new DataGenerator(settings(200, 1, 0)).key(199)).isEqualTo(ByteString.copyFrom(new byte[] {(byte) 199}));
+        assertThat(new DataGenerator(settings(200, 1, 0)).key(199))
+                .isEqualTo(ByteString.copyFrom(new byte[] {(byte) 199}));
     }
 
     @Test

@@ -24,7 +24,8 @@ class FanOutWorkloadTest {
             @Override
             public void close() {}
         };
-        FanOutWorkload watch = new FanOutWorkload(oneIsRefused, LoadSettings.standard(10, 256, 2), 1, new LatencyRecorder());
+        FanOutWorkload watch =
+                new FanOutWorkload(oneIsRefused, LoadSettings.standard(10, 256, 2), 1, new LatencyRecorder());
 
         assertThatThrownBy(watch::prepare)
                 .isInstanceOf(IllegalStateException.class)

@@ -15,7 +15,8 @@ class JobTest {
 
     @Test
     void explicitNumbersOverrideTheDefaults() {
-        assertThat(Job.of("get-serializable@1000/100", 64, 8)).isEqualTo(new Job(WorkloadType.GET_SERIALIZABLE, 1_000, 100));
+        assertThat(Job.of("get-serializable@1000/100", 64, 8))
+                .isEqualTo(new Job(WorkloadType.GET_SERIALIZABLE, 1_000, 100));
     }
 
     @Test

@@ -86,7 +86,8 @@ public final class FencingChecker {
             }
         }
         for (Operation call : calls) {
-            Object mark = call.fields().getOrDefault("mark", call.begin().extra().get("mark"));
+            Object mark =
+                    call.fields().getOrDefault("mark", call.begin().extra().get("mark"));
             if (call.f().equals("lock") && call.outcome() == OpType.OK && mark != null) {
                 Long end = ended.get(mark.toString());
                 if (end != null && end <= call.number("revision")) {

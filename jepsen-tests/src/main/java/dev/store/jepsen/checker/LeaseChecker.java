@@ -89,7 +89,8 @@ public final class LeaseChecker {
                 problems.add("lease " + lease + " was renewed after it had expired: " + call);
             }
         }
-        long late = seen - lastSignOfLife - ttlNanos - lateness.toNanos() - outageNanos(successTimes, lastSignOfLife, seen);
+        long late =
+                seen - lastSignOfLife - ttlNanos - lateness.toNanos() - outageNanos(successTimes, lastSignOfLife, seen);
         if (late > 0) {
             problems.add("lease " + lease + " expired " + ms(late) + " ms later than its time to live + " + lateness);
         }

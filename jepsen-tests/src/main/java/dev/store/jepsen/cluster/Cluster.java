@@ -133,7 +133,8 @@ public final class Cluster implements AutoCloseable {
 
     public Node node(String name) {
         return Optional.ofNullable(nodes.get(name))
-                .orElseThrow(() -> new HarnessException("no node " + name + " (expected: one of " + nodes.keySet() + ")"));
+                .orElseThrow(
+                        () -> new HarnessException("no node " + name + " (expected: one of " + nodes.keySet() + ")"));
     }
 
     /** The client endpoints of all nodes, in the format of {@code STORE_ENDPOINTS}. */

@@ -58,7 +58,8 @@ public record Distribution(Path home) {
             Path packaged = layout().resolve("lib").resolve(part);
             for (Path jar : list(home.resolve("store-" + part + "/target/dist/lib"), "store-*.jar")) {
                 if (differ(jar, packaged.resolve(jar.getFileName()))) {
-                    throw new HarnessException(packaged + " is older than " + jar + "; run mvn -Dfast -DskipTests package");
+                    throw new HarnessException(
+                            packaged + " is older than " + jar + "; run mvn -Dfast -DskipTests package");
                 }
             }
         }
@@ -208,7 +209,8 @@ public record Distribution(Path home) {
                     .flatMap(line -> Stream.of(line.group(1).split(" ", -1)))
                     .toList();
             if (flags.isEmpty()) {
-                throw new HarnessException(command() + ": no line memory=(…) (expected: one, with the flags of a server)");
+                throw new HarnessException(
+                        command() + ": no line memory=(…) (expected: one, with the flags of a server)");
             }
             return flags;
         } catch (IOException e) {

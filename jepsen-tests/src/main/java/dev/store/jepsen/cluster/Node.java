@@ -31,7 +31,13 @@ public final class Node implements AutoCloseable {
     private volatile boolean paused;
     private volatile boolean productMemory;
 
-    Node(Distribution distribution, String name, Path directory, Map<String, String> settings, NodeAddress place, FaultDevices devices) {
+    Node(
+            Distribution distribution,
+            String name,
+            Path directory,
+            Map<String, String> settings,
+            NodeAddress place,
+            FaultDevices devices) {
         this.distribution = distribution;
         this.name = name;
         this.directory = directory;

@@ -63,16 +63,13 @@ public final class NodeClient implements AutoCloseable {
                 .disableRetry();
         channel = (encryption == null
                         ? builder.usePlaintext()
-                        : builder.sslContext(trusting(encryption.caBundle()))
-                                .overrideAuthority(TlsConfig.SERVER_NAME))
+                        : builder.sslContext(trusting(encryption.caBundle())).overrideAuthority(TlsConfig.SERVER_NAME))
                 .build();
     }
 
     private static SslContext trusting(Path caBundle) {
         try {
-            return GrpcSslContexts.forClient()
-                    .trustManager(caBundle.toFile())
-                    .build();
+            return GrpcSslContexts.forClient().trustManager(caBundle.toFile()).build();
         } catch (IOException e) {
             throw new HarnessException("cannot load the CA bundle " + caBundle, e);
         }

@@ -82,7 +82,11 @@ final class PacketDropProgram {
     private void port(int offset, List<Integer> ports) {
         load(LOAD_HALF, offset);
         for (int i = 0; i < ports.size(); i++) {
-            jump(JUMP_EQUAL, ports.get(i), JumpTarget.CHOSEN, i == ports.size() - 1 ? JumpTarget.PASS : JumpTarget.NEXT);
+            jump(
+                    JUMP_EQUAL,
+                    ports.get(i),
+                    JumpTarget.CHOSEN,
+                    i == ports.size() - 1 ? JumpTarget.PASS : JumpTarget.NEXT);
         }
     }
 

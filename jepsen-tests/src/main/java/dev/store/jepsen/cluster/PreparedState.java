@@ -59,8 +59,8 @@ public record PreparedState(Path directory) {
             return state;
         }
         Node.deleteTree(state.directory);
-        out.println(
-                "preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in " + state.directory);
+        out.println("preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in "
+                + state.directory);
         ClusterSpec layout = new ClusterSpec(
                 nodes,
                 Map.of("history.keep-time", "0s"),

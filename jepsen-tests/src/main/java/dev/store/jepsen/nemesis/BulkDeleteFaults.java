@@ -52,20 +52,26 @@ final class BulkDeleteFaults {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(selector(prefix)))
                 .build();
-        String response = Await.value(FaultContext.RECOVERY_TIMEOUT, "a response to the deletion of " + before + " entries", () -> {
-            try {
-                return Optional.of("deleted: "
-                        + client(scene).kv(CALL).delete(request).getResult().getDeleted());
-            } catch (StatusRuntimeException e) {
-                ErrorCode code = GrpcErrors.fromGrpc(e).code();
-                return code.retryable() || code.outcome() != ErrorCode.Outcome.DEFINITE
-                        ? Optional.empty()
-                        : Optional.of("rejected: " + code);
-            }
-        });
+        String response = Await.value(
+                FaultContext.RECOVERY_TIMEOUT, "a response to the deletion of " + before + " entries", () -> {
+                    try {
+                        return Optional.of("deleted: "
+                                + client(scene)
+                                        .kv(CALL)
+                                        .delete(request)
+                                        .getResult()
+                                        .getDeleted());
+                    } catch (StatusRuntimeException e) {
+                        ErrorCode code = GrpcErrors.fromGrpc(e).code();
+                        return code.retryable() || code.outcome() != ErrorCode.Outcome.DEFINITE
+                                ? Optional.empty()
+                                : Optional.of("rejected: " + code);
+                    }
+                });
         long after = count(scene, prefix);
         if (after != 0 && after != before) {
-            throw new HarnessException("a deletion of " + before + " entries was " + response + ", and " + after + " remain");
+            throw new HarnessException(
+                    "a deletion of " + before + " entries was " + response + ", and " + after + " remain");
         }
         return "a deletion of " + before + " entries was " + response;
     }
@@ -85,7 +91,9 @@ final class BulkDeleteFaults {
             put(scene, Limits.LEASE_KEYS, lease);
         }
         Await.until(
-                FaultContext.RECOVERY_TIMEOUT, "the expiry of a lease with the maximum number of keys", () -> count(scene, PREFIX) == 0);
+                FaultContext.RECOVERY_TIMEOUT,
+                "the expiry of a lease with the maximum number of keys",
+                () -> count(scene, PREFIX) == 0);
         return Limits.LEASE_KEYS + " entries expired with their lease";
     }
 

@@ -53,17 +53,20 @@ final class ClientFaults {
                         scene.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", TIMEOUT);
                 ClientProcess watcher = ClientProcess.start(
                         scene.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", TIMEOUT)) {
-            owner.await(
-                    FaultContext.RECOVERY_TIMEOUT, lock + " to be held", () -> holder(scene, lock).isPresent());
+            owner.await(FaultContext.RECOVERY_TIMEOUT, lock + " to be held", () -> holder(scene, lock)
+                    .isPresent());
             watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
-            LockHolder held = Await.value(FaultContext.RECOVERY_TIMEOUT, "the owner of " + lock, () -> holder(scene, lock));
+            LockHolder held =
+                    Await.value(FaultContext.RECOVERY_TIMEOUT, "the owner of " + lock, () -> holder(scene, lock));
 
             TimeLeft left = timeLeft(scene, held);
             owner.kill();
             watcher.kill();
 
-            LockResponse next =
-                    Await.value(FaultContext.RECOVERY_TIMEOUT, lock + " to be granted to another owner", () -> lockNext(scene, lock));
+            LockResponse next = Await.value(
+                    FaultContext.RECOVERY_TIMEOUT,
+                    lock + " to be granted to another owner",
+                    () -> lockNext(scene, lock));
             Duration after = Duration.ofNanos(System.nanoTime() - left.askedNanos());
             if (after.compareTo(left.time()) < 0) {
                 throw new HarnessException(lock + " was granted to another owner after " + after.toMillis()
@@ -71,8 +74,8 @@ final class ClientFaults {
                         + left.time().toMillis() + " ms left");
             }
             if (next.getToken() <= held.getToken()) {
-                throw new HarnessException(lock + ": token " + next.getToken() + " is not greater than the previous token "
-                        + held.getToken());
+                throw new HarnessException(lock + ": token " + next.getToken()
+                        + " is not greater than the previous token " + held.getToken());
             }
             unlock(scene, lock, next);
             return owner + " and " + watcher + " were killed; the lock, whose lease had "

@@ -34,7 +34,8 @@ final class ClockAndSyncFaults {
         leader.shim().strobeClock(by, Duration.ofMillis(500));
         scene.sleepBetween(3_000, 5_000);
         leader.shim().heal();
-        return requireEffect(before, leader.shim().shifted(), "shifted clock reads, " + by + " off every other half second");
+        return requireEffect(
+                before, leader.shim().shifted(), "shifted clock reads, " + by + " off every other half second");
     }
 
     /**

@@ -70,8 +70,10 @@ final class CloneFaults {
         });
         GetRequest get = GetRequest.newBuilder().setKey(key).build();
         boolean there = Await.value(FaultContext.RECOVERY_TIMEOUT, "a response to a get", () -> {
-            KVBlockingStub original =
-                    scene.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT).client().kv(CALL);
+            KVBlockingStub original = scene.cluster()
+                    .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
+                    .client()
+                    .kv(CALL);
             return Optional.of(original.get(get).hasEntry());
         });
         if (there) {

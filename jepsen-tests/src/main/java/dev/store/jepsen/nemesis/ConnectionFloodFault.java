@@ -45,8 +45,12 @@ final class ConnectionFloodFault {
             scene.sleepBetween(1_500, 3_000);
             crowd.forEach(NodeClient::close);
             crowd.clear();
-            Await.until(FaultContext.RECOVERY_TIMEOUT, crowded + " to serve a client that it had rejected", () -> put(late));
-            Await.until(FaultContext.RECOVERY_TIMEOUT, returning + " to reach " + crowded, () -> put(returning.client()));
+            Await.until(
+                    FaultContext.RECOVERY_TIMEOUT,
+                    crowded + " to serve a client that it had rejected",
+                    () -> put(late));
+            Await.until(
+                    FaultContext.RECOVERY_TIMEOUT, returning + " to reach " + crowded, () -> put(returning.client()));
             return refused + " of " + clients + " connections were rejected by " + crowded.name() + " while "
                     + returning.name() + " restarted; both served requests afterwards";
         } finally {

@@ -121,8 +121,11 @@ final class CorruptionFaults {
 
     /** Waits until the node serves requests or exits. Replaces it if it exits or cannot read all of its data. */
     private static String awaitRecovery(Cluster cluster, Node victim) {
-        long revision =
-                cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT).client().status().getHeader().getRevision();
+        long revision = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT)
+                .client()
+                .status()
+                .getHeader()
+                .getRevision();
         boolean back = Await.value(FaultContext.RECOVERY_TIMEOUT, victim + " to serve requests or exit", () -> {
             if (!victim.isRunning()) {
                 return Optional.of(false);

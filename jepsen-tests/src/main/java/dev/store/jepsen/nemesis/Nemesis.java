@@ -45,7 +45,8 @@ public final class Nemesis {
                 continue;
             }
             if (!mayStop) {
-                throw new HarnessException(node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
+                throw new HarnessException(
+                        node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
             }
             log.add(node.name() + " had shut itself down: " + CorruptionFaults.restart(scene.cluster(), node));
         }

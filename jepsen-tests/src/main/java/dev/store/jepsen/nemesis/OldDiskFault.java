@@ -57,7 +57,9 @@ final class OldDiskFault {
             throw new HarnessException(leader.get() + " became leader with the old disk of " + replaced.name()
                     + " and without revision " + revision + ", which was acknowledged");
         }
-        String end = replaced.isRunning() ? "found no leader" : "exited with code " + replaced.awaitExit(FaultContext.RECOVERY_TIMEOUT);
+        String end = replaced.isRunning()
+                ? "found no leader"
+                : "exited with code " + replaced.awaitExit(FaultContext.RECOVERY_TIMEOUT);
         if (replaced.isRunning()) {
             replaced.kill();
         }

@@ -69,7 +69,8 @@ enum OverlappingFault {
             List<Node> others = scene.cluster().live().stream()
                     .filter(other -> !other.equals(node))
                     .toList();
-            awaitEffect(() -> PartitionFaults.dropped(scene), () -> PartitionFaults.separate(scene, List.of(node), others));
+            awaitEffect(
+                    () -> PartitionFaults.dropped(scene), () -> PartitionFaults.separate(scene, List.of(node), others));
             return new Started(node.name() + " was isolated", PartitionFaults.network(scene)::heal);
         }
     },

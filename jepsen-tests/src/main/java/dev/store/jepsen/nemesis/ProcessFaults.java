@@ -92,7 +92,8 @@ final class ProcessFaults {
     private static String requireExited(List<Node> victims) {
         for (Node victim : victims) {
             if (victim.isRunning()) {
-                throw new IneffectiveFaultException(victim + " is still running after SIGKILL: the fault had no effect");
+                throw new IneffectiveFaultException(
+                        victim + " is still running after SIGKILL: the fault had no effect");
             }
         }
         return names(victims) + " killed";

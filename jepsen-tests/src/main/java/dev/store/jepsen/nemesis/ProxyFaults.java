@@ -17,18 +17,24 @@ final class ProxyFaults {
     static String slow(FaultContext scene) {
         Duration delay = Duration.ofMillis(20 + scene.random().nextInt(100));
         Duration jitter = Duration.ofMillis(1 + scene.random().nextInt(100));
-        return during(scene, all(scene), FaultProxy::delayedChunks, "chunks delayed by at least " + delay.toMillis() + " ms", () -> {
-            all(scene).forEach(link -> link.slow(delay, jitter));
-            scene.sleepBetween(2_000, 5_000);
-        });
+        return during(
+                scene,
+                all(scene),
+                FaultProxy::delayedChunks,
+                "chunks delayed by at least " + delay.toMillis() + " ms",
+                () -> {
+                    all(scene).forEach(link -> link.slow(delay, jitter));
+                    scene.sleepBetween(2_000, 5_000);
+                });
     }
 
     static String narrow(FaultContext scene) {
         List<FaultProxy> links = scene.cluster().leader().proxies();
-        return during(scene, links, FaultProxy::delayedChunks, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
-            links.forEach(link -> link.limitBandwidth(NARROW_BYTES));
-            scene.sleepBetween(2_000, 5_000);
-        });
+        return during(
+                scene, links, FaultProxy::delayedChunks, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
+                    links.forEach(link -> link.limitBandwidth(NARROW_BYTES));
+                    scene.sleepBetween(2_000, 5_000);
+                });
     }
 
     static String reset(FaultContext scene) {
@@ -43,14 +49,19 @@ final class ProxyFaults {
     static String dead(FaultContext scene) {
         Node victim = scene.anyNode();
         List<FaultProxy> links = victim.proxies();
-        return during(scene, links, FaultProxy::discardedBytes, "bytes to and from " + victim.name() + " discarded", () -> {
-            links.forEach(FaultProxy::blackhole);
-            scene.sleepBetween(2_000, 6_000);
-        });
+        return during(
+                scene, links, FaultProxy::discardedBytes, "bytes to and from " + victim.name() + " discarded", () -> {
+                    links.forEach(FaultProxy::blackhole);
+                    scene.sleepBetween(2_000, 6_000);
+                });
     }
 
     private static String during(
-            FaultContext scene, List<FaultProxy> links, ToLongFunction<FaultProxy> count, String what, Runnable inject) {
+            FaultContext scene,
+            List<FaultProxy> links,
+            ToLongFunction<FaultProxy> count,
+            String what,
+            Runnable inject) {
         long before = links.stream().mapToLong(count).sum();
         try {
             inject.run();

@@ -44,7 +44,11 @@ final class RestoreFault {
                 "--node.data=" + first.data());
         scene.times().mark(Restores.RESTORED);
         first.start();
-        long now = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT).client().status().getHeader().getRevision();
+        long now = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT)
+                .client()
+                .status()
+                .getHeader()
+                .getRevision();
         for (Node node : nodes.subList(1, nodes.size())) {
             node.start();
             MembershipChanges.join(cluster, node);

@@ -46,7 +46,8 @@ final class WatchOutput {
         List<Long> received = revisions(lines);
         for (int i = 1; i < received.size(); i++) {
             if (received.get(i) <= received.get(i - 1)) {
-                throw new HarnessException(watcher + " received revision " + received.get(i) + " after " + received.get(i - 1));
+                throw new HarnessException(
+                        watcher + " received revision " + received.get(i) + " after " + received.get(i - 1));
             }
         }
         long last = last(received);

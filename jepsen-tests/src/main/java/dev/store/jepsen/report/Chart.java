@@ -65,7 +65,10 @@ final class Chart {
                     strike.untilSeconds()));
         }
         add(String.format(
-                Locale.ROOT, "<text x='2' y='10'>%s</text><text x='2' y='24'>%.0f</text>", HtmlReport.escape(title), most));
+                Locale.ROOT,
+                "<text x='2' y='10'>%s</text><text x='2' y='24'>%.0f</text>",
+                HtmlReport.escape(title),
+                most));
         add(String.format(Locale.ROOT, "<text x='2' y='%d'>0</text>", HEIGHT - BOTTOM));
         for (Line line : lines) {
             StringBuilder points = new StringBuilder();

@@ -20,7 +20,12 @@ import java.util.concurrent.TimeUnit;
  * @param failovers the failover times after faults that hit the leader
  */
 public record RunStatistics(
-        long ok, long failed, long unknown, List<Second> seconds, List<InjectedFault> strikes, List<Failover> failovers) {
+        long ok,
+        long failed,
+        long unknown,
+        List<Second> seconds,
+        List<InjectedFault> strikes,
+        List<Failover> failovers) {
     /** The operations in a history that record facts about the run, and are not client requests. */
     private static final Set<String> METADATA_OPERATIONS = Set.of(
             "run", "timeline", "watched", "compare-members", "subscription", "observation", "lease-gone", "compact");
@@ -53,7 +58,8 @@ public record RunStatistics(
      * @param silenceSeconds the longest outage (time without a successful operation) that overlaps the fault
      * @param bit whether there is evidence that the fault took effect
      */
-    public record InjectedFault(String name, double fromSeconds, double untilSeconds, double silenceSeconds, boolean bit) {}
+    public record InjectedFault(
+            String name, double fromSeconds, double untilSeconds, double silenceSeconds, boolean bit) {}
 
     /** Whether an operation is a client request, as opposed to a fault or a fact about the run. */
     public static boolean isTraffic(Operation call) {

@@ -96,7 +96,9 @@ public record Summary(
                 judged.stream().mapToLong(run -> run.figures().ok()).sum(),
                 judged.stream().mapToLong(run -> run.figures().failed()).sum(),
                 judged.stream().mapToLong(run -> run.figures().unknown()).sum(),
-                judged.stream().mapToLong(run -> run.figures().effectiveFaults()).sum(),
+                judged.stream()
+                        .mapToLong(run -> run.figures().effectiveFaults())
+                        .sum(),
                 faults,
                 longestSilence(judged),
                 rows(runs),
@@ -151,14 +153,17 @@ public record Summary(
         List<Row> rows = new ArrayList<>();
         for (List<RunRecord> some : byPair.values()) {
             RunRecord first = some.get(0);
-            List<RunRecord> judged = some.stream().filter(RunRecord::isConclusive).toList();
+            List<RunRecord> judged =
+                    some.stream().filter(RunRecord::isConclusive).toList();
             rows.add(new Row(
                     first.workload(),
                     first.fault(),
                     some.size(),
                     judged.stream().mapToLong(run -> run.figures().ok()).sum(),
                     judged.stream().mapToLong(run -> run.figures().unknown()).sum(),
-                    judged.stream().mapToLong(run -> run.figures().effectiveFaults()).sum(),
+                    judged.stream()
+                            .mapToLong(run -> run.figures().effectiveFaults())
+                            .sum(),
                     longestSilence(judged),
                     worst(some)));
         }

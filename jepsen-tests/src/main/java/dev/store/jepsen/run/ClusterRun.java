@@ -47,7 +47,12 @@ final class ClusterRun implements AutoCloseable {
      * @param recorder records events that belong in every cell's history, such as faults
      * @param histories the recorder of each cell
      */
-    ClusterRun(List<RunSpec> cells, Cluster cluster, HistoryRecorder recorder, List<HistoryRecorder> histories, PrintStream out) {
+    ClusterRun(
+            List<RunSpec> cells,
+            Cluster cluster,
+            HistoryRecorder recorder,
+            List<HistoryRecorder> histories,
+            PrintStream out) {
         this.cell = cells.get(0);
         this.cluster = cluster;
         this.recorder = recorder;
@@ -100,7 +105,11 @@ final class ClusterRun implements AutoCloseable {
     }
 
     private long revision() {
-        return cluster.awaitLeader(RECOVERY_TIMEOUT).client().status().getHeader().getRevision();
+        return cluster.awaitLeader(RECOVERY_TIMEOUT)
+                .client()
+                .status()
+                .getHeader()
+                .getRevision();
     }
 
     /**

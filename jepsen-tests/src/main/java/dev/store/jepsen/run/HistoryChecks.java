@@ -69,9 +69,11 @@ public final class HistoryChecks {
                         List.of(
                                 new FencingChecker().check(calls, Histories.timeline(history)),
                                 new MutualExclusionChecker(PERMITS).check(calls));
-                    case ELECTION -> List.of(new MutualExclusionChecker(1).check(calls), new ElectionChecker().check(calls));
+                    case ELECTION ->
+                        List.of(new MutualExclusionChecker(1).check(calls), new ElectionChecker().check(calls));
                     case CONFIG -> List.of(new VersionsChecker().check(calls));
-                    case ACCESS -> List.of(new AuthorizationChecker(AccessWorkload.ALLOW, AccessWorkload.WRITE).check(calls));
+                    case ACCESS ->
+                        List.of(new AuthorizationChecker(AccessWorkload.ALLOW, AccessWorkload.WRITE).check(calls));
                     case ONCE ->
                         List.of(new ExactlyOnceChecker().check(history.calls("once"), Histories.timeline(history)));
                 });

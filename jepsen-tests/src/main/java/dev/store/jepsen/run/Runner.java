@@ -105,7 +105,13 @@ public final class Runner {
         for (int i = 0; i < cells.size(); i++) {
             Path directory = directories.apply(cells.get(i));
             RunResult outcome = judge(
-                    cells.get(i), histories.get(i).history(), directory, status, new ArrayList<>(reasons), faults, laps);
+                    cells.get(i),
+                    histories.get(i).history(),
+                    directory,
+                    status,
+                    new ArrayList<>(reasons),
+                    faults,
+                    laps);
             save(outcome, directory);
             out.println(outcome.summary());
             outcomes.add(outcome);
@@ -156,7 +162,8 @@ public final class Runner {
                 laps.millis());
     }
 
-    private static RunResult.Status execute(ClusterRun round, PhaseTimer laps, List<String> reasons, List<String> faults) {
+    private static RunResult.Status execute(
+            ClusterRun round, PhaseTimer laps, List<String> reasons, List<String> faults) {
         try {
             round.execute(laps);
             return RunResult.Status.VALID;
@@ -172,7 +179,8 @@ public final class Runner {
         }
     }
 
-    private static RunResult.Status statusOf(RunSpec cell, List<Verdict> verdicts, RunStatistics metrics, List<String> reasons) {
+    private static RunResult.Status statusOf(
+            RunSpec cell, List<Verdict> verdicts, RunStatistics metrics, List<String> reasons) {
         RunResult.Status status = worst(verdicts, reasons);
         if (status != RunResult.Status.VALID) {
             return status;

@@ -24,8 +24,8 @@ final class WorkloadRun implements AutoCloseable {
         this.watchers = cell.faults() == FaultGroup.RESTORE
                 ? BackgroundWatchers.none()
                 : BackgroundWatchers.of(cluster, cell.workload().cliName() + "/", random);
-        this.workload =
-                cell.workload().make(new WorkloadContext(nodes, recorder, new Random(random.nextLong()), watchers::seen));
+        this.workload = cell.workload()
+                .make(new WorkloadContext(nodes, recorder, new Random(random.nextLong()), watchers::seen));
     }
 
     void prepare() {

@@ -19,28 +19,31 @@ enum ModelBug {
     GRANT_LOST_ON_THE_WAY(
             "locks",
             api(
-                    "locks/Asking",
+                    "locks/LockAcquisition",
                     "call.cancel(false);\n            var unused = place.leave();",
                     "place.gone();\n            call.cancel(false);"),
             api(
-                    "locks/Asking",
-                    "if (!asked.settle(granted)) {\n            granted.giveBack();",
+                    "locks/LockAcquisition",
+                    "if (!asked.settle(granted)) {\n            granted.releaseAbandoned();",
                     "if (!asked.settle(granted)) {\n            place.gone();")),
     /** Releasing the inner of two nested locks of one owner also releases the outer one. */
     INNER_GIVES_OUTER_AWAY(
             "locks",
             api(
-                    "locks/Places",
+                    "locks/QueueEntries",
                     "if (users.containsKey(id)) {\n                return NOTHING;",
                     "if (id == null) {\n                return NOTHING;")),
     /** A try-lock displaces a waiting lock call of the same owner. */
     TRYING_TAKES_THE_PLACE(
-            "locks", server("service/locks/LockCall", "if (ask.waitMs() > 0) {", "if (ask.waitMs() >= 0) {")),
+            "locks", server("service/locks/LockCall", "if (request.waitMs() > 0) {", "if (request.waitMs() >= 0) {")),
     /** A semaphore grants one permit too many. */
     PERMIT_TOO_MANY(
             "semaphores",
-            server("service/locks/Queue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
-            raft("keyspace/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
+            server(
+                    "service/locks/WaitQueue",
+                    "holders < next.queue().permits();",
+                    "holders <= next.queue().permits();"),
+            raft("keyspace/request/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
     /** A party that has cancelled still counts towards the barrier. */
     GHOST_IN_THE_BARRIER(
             "barriers",
@@ -50,8 +53,8 @@ enum ModelBug {
                     ""),
             api(
                     "locks/Barrier",
-                    "if (!entered.settle(null)) {\n                place.giveBack();",
-                    "if (!entered.settle(null) && false) {\n                place.giveBack();")),
+                    "if (!entered.settle(null)) {\n                place.releaseAbandoned();",
+                    "if (!entered.settle(null) && false) {\n                place.releaseAbandoned();")),
     /** A barrier opens although a party has left since it was counted. */
     OPENED_WITHOUT_A_PARTY(
             "barriers", server("service/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),
@@ -82,14 +85,14 @@ enum ModelBug {
     WELL_FROM_THE_LIFE_BEFORE(
             "registry",
             server(
-                    "service/discovery/ResultsThatStay",
-                    "instance.getTtlMs() == 0 || before.isOf(registration);",
+                    "service/discovery/registry/StaleCheckResults",
+                    "instance.getTtlMs() == 0 || before.belongsTo(registration);",
                     "true;")),
     /** An old process's deregistration removes the instance that a newer process registered. */
     FAREWELL_FOR_ANOTHER(
             "registry",
             server(
-                    "service/discovery/Registry",
+                    "service/discovery/registry/ServiceRegistry",
                     "return registration.isEmpty()\n",
                     "return !registration.isBlank() || registration.isEmpty()\n")),
     /**
@@ -98,39 +101,39 @@ enum ModelBug {
      */
     STARTING_IS_FAILING(
             "balancers",
-            server("service/discovery/ServiceSnapshot", "} else if (!instance.neverWell()) {", "} else {"),
+            server("service/discovery/view/ServiceSnapshot", "} else if (!instance.neverHealthy()) {", "} else {"),
             server(
-                    "service/discovery/Selection",
-                    "(service.isProtected() && !live.neverWell())",
+                    "service/discovery/view/InstanceSelection",
+                    "(service.isProtected() && !live.neverHealthy())",
                     "service.isProtected()")),
     /** An instance that has never responded counts as the fastest. */
     SILENCE_IS_QUICK(
             "balancers",
             api(
-                    "discovery/Strategy",
-                    "backend.owesAnswer(nowNanos) ? Math.max(latency, other.latency(nowNanos)) : latency",
+                    "discovery/BalancingStrategy",
+                    "backend.awaitsLatencySample(nowNanos) ? Math.max(latency, other.latency(nowNanos)) : latency",
                     "latency"),
             api(
                     "discovery/Backend",
-                    "return underWay == 0 ? faded : Math.max(faded, (double) (nowNanos - quietSinceNanos));",
+                    "return inFlight == 0 ? faded : Math.max(faded, (double) (nowNanos - quietSinceNanos));",
                     "return faded;")),
     /** A client that starts while no member is reachable does not know the traffic policy. */
-    POLICY_NOT_KEPT("balancers", api("discovery/LastKnownFile", "                    .setPolicy(policy)\n", "")),
+    POLICY_NOT_KEPT("balancers", api("discovery/ServiceCacheFile", "                    .setPolicy(policy)\n", "")),
     /** After weights are lowered, the balancer keeps the schedule that it computed from the old weights. */
     WEIGHTS_OF_BEFORE(
             "balancers",
             api(
-                    "discovery/Strategy",
-                    "shares = new Shares<>(candidates, backend -> backend.instance().weight(), random);",
-                    "shares = candidates.isEmpty() || shares.hasTurns() ? shares : new Shares<>(candidates, backend -> backend.instance().weight(), random);"),
+                    "discovery/BalancingStrategy",
+                    "shares = new WeightedRoundRobin<>(candidates, backend -> backend.instance().weight(), random);",
+                    "shares = candidates.isEmpty() || shares.hasTurns() ? shares : new WeightedRoundRobin<>(candidates, backend -> backend.instance().weight(), random);"),
             api(
-                    "discovery/Shares",
+                    "discovery/WeightedRoundRobin",
                     "    T next() {",
                     "    boolean hasTurns() {\n        return !turns.isEmpty();\n    }\n\n    T next() {")),
     /** A diff is computed against a version that never took effect. */
     DIFFERENCE_FROM_ABORTED(
             "configuration",
-            server("service/configuration/ConfigReads", "stored.inForceBefore(name, record, to);", "to - 1;")),
+            server("service/configuration/ConfigReads", "stored.previousStableVersion(name, record, to);", "to - 1;")),
     /** A configuration subscriber gets no more updates after its listener throws. */
     DEAF_SUBSCRIBER(
             "configuration",
@@ -142,7 +145,7 @@ enum ModelBug {
     DEAF_WATCH(
             "subscriptions",
             api(
-                    "discovery/Following",
+                    "discovery/ResumableServiceWatch",
                     "call.run();\n                } catch (RuntimeException | Error e) {",
                     "call.run();\n                } catch (IllegalStateException e) {")),
     /** An entry that was deleted while an application was down reappears from the application's cache files. */

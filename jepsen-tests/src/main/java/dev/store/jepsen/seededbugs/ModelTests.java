@@ -48,8 +48,8 @@ public record ModelTests(Path directory, List<Path> patches) {
         builder.command().addAll(List.of(models, "" + seed, "" + seconds, directory.toString()));
         try {
             Files.createDirectories(directory);
-            builder.redirectError(
-                    ProcessBuilder.Redirect.appendTo(directory.resolve("log.txt").toFile()));
+            builder.redirectError(ProcessBuilder.Redirect.appendTo(
+                    directory.resolve("log.txt").toFile()));
             builder.redirectOutput(
                     output == null ? ProcessBuilder.Redirect.INHERIT : ProcessBuilder.Redirect.to(output.toFile()));
             Process process = builder.start();
@@ -64,7 +64,8 @@ public record ModelTests(Path directory, List<Path> patches) {
                     throw new IllegalArgumentException(
                             "--only: " + models + " (expected: a pattern that matches a model's name)");
                 default ->
-                    throw new HarnessException("the models exited with code " + code + "; see " + directory + "/log.txt");
+                    throw new HarnessException(
+                            "the models exited with code " + code + "; see " + directory + "/log.txt");
             };
         } catch (IOException e) {
             throw new HarnessException("cannot run the models in " + directory, e);

@@ -46,7 +46,7 @@ enum SeededBug {
             WorkloadKind.BANK,
             FaultGroup.KILL,
             raft(
-                    "keyspace/StoredKeyspace",
+                    "keyspace/apply/StoredKeyspace",
                     "image.put(Rows.META_STATE, after.encode());\n        beginWrite();",
                     "if (position.index() % 50 == 0) {\n            image.put(Rows.META_STATE, after.encode());\n"
                             + "        }\n        beginWrite();")),
@@ -74,7 +74,7 @@ enum SeededBug {
             WorkloadKind.WATCH,
             FaultGroup.KILL,
             raft(
-                    "keyspace/StoredHistory",
+                    "keyspace/apply/StoredHistory",
                     ".read(fromRevision, after, through)",
                     ".read(fromRevision == meta.compactRevision() ? fromRevision + 1 : fromRevision, after, through)")),
     /** A progress notification is ahead of the events that were sent (etcd 15220). */
@@ -83,34 +83,34 @@ enum SeededBug {
             FaultGroup.NONE,
             raft(
                     "watch/RingWatchHub",
-                    "boolean answered = watcher.answerProgress(dispatched);",
-                    "boolean answered = watcher.answerProgress(dispatched + 4);"),
+                    "boolean answered = watcher.responseProgress(dispatched);",
+                    "boolean answered = watcher.responseProgress(dispatched + 4);"),
             raft(
                     "watch/RingWatchHub",
                     "progressTimes.run(dispatched, this::wakeLater);",
                     "progressTimes.run(dispatched + 4, this::wakeLater);"),
             raft(
                     "watch/RingWatchHub",
-                    "if (watcher.answerProgress(dispatched)) {",
-                    "if (watcher.answerProgress(dispatched + 4)) {")),
+                    "if (watcher.responseProgress(dispatched)) {",
+                    "if (watcher.responseProgress(dispatched + 4)) {")),
     /** A retried write is applied again. */
     BLIND_RETRY(
             WorkloadKind.ONCE,
             FaultGroup.NONE,
-            raft("keyspace/SessionTable", "if (sequence > session.highest) {", "if (sequence > 0) {")),
+            raft("keyspace/apply/SessionTable", "if (sequence > session.highest) {", "if (sequence > 0) {")),
     /** A restarted member loses its deduplication table. */
     ANSWERS_FORGOTTEN_AT_START(
             WorkloadKind.ONCE,
             FaultGroup.KILL,
             raft(
-                    "keyspace/SessionTable",
+                    "keyspace/apply/SessionTable",
                     "table.store(table.decodeSession(Rows.number(rows.key()), row));",
                     "row.number();")),
     /** A restarted member loses all leases. */
     LEASES_FORGOTTEN_AT_START(
             WorkloadKind.LEASE,
             FaultGroup.KILL,
-            raft("keyspace/LeaseTable", "table.leases.put(lease.id(), lease);", "lease.id();")),
+            raft("keyspace/apply/LeaseTable", "table.leases.put(lease.id(), lease);", "lease.id();")),
     /** A keepalive extends a lease by only half of its TTL. */
     SHORT_LEASE(
             WorkloadKind.LEASE,
@@ -119,7 +119,7 @@ enum SeededBug {
                     "lease/TimedLease",
                     "nanos + MILLISECONDS.toNanos(state.ttlMs()));\n        renewedNanos",
                     "nanos + MILLISECONDS.toNanos(state.ttlMs()) / 2);\n        renewedNanos"),
-            raft("keyspace/LeaseCommands", "&& batch.leaseTimeMs() >= lease.deadlineMs()", "")),
+            raft("keyspace/apply/LeaseCommands", "&& batch.leaseTimeMs() >= lease.deadlineMs()", "")),
     /** A waiter is granted a lock although its lease has expired (etcd 11456). */
     LOCK_FOR_A_DEAD_LEASE(
             WorkloadKind.LOCK,
@@ -130,28 +130,31 @@ enum SeededBug {
                     "case GONE -> check();"),
             server(
                     "service/locks/LockCall",
-                    "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
-                    "if (now.owner == null || now.owner.createRevision() != standing.token) {\n                        grant(now.revision);")),
+                    "if (now.owner == null || now.owner.createRevision() != position.token) {\n                        fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
+                    "if (now.owner == null || now.owner.createRevision() != position.token) {\n                        grant(now.revision);")),
     /** The fencing token of a write is not checked. */
     UNGUARDED_WRITE(
             WorkloadKind.LOCK,
             FaultGroup.NONE,
             raft(
-                    "keyspace/LockGuards",
+                    "keyspace/request/LockGuards",
                     "if (holding(records, namespace, guard.getName(), guard.getToken()) == null) {",
                     "if (guard.getToken() < 0) {")),
     /** A semaphore grants one permit too many. */
     ONE_PERMIT_TOO_MANY(
             WorkloadKind.SEMAPHORE,
             FaultGroup.NONE,
-            server("service/locks/Queue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
-            raft("keyspace/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
+            server(
+                    "service/locks/WaitQueue",
+                    "holders < next.queue().permits();",
+                    "holders <= next.queue().permits();"),
+            raft("keyspace/request/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
     /** The revision goes back by one at each restart. */
     REVISION_REUSED_AFTER_RESTART(
             WorkloadKind.REGISTER,
             FaultGroup.KILL,
             raft(
-                    "keyspace/StoredKeyspace",
+                    "keyspace/apply/StoredKeyspace",
                     "this.published = meta == null ? MetaState.EMPTY : MetaState.decode(meta);",
                     "MetaState stored = meta == null ? MetaState.EMPTY : MetaState.decode(meta);\n"
                             + "        this.published = new MetaState(stored.applied(), Math.max(0, stored.revision() - 1),"
@@ -161,7 +164,7 @@ enum SeededBug {
             WorkloadKind.REGISTER,
             FaultGroup.NONE,
             raft(
-                    "keyspace/BatchApplier",
+                    "keyspace/apply/BatchApplier",
                     "sessions.endBatch(leaseTimeMs, image);\n        return results;",
                     "sessions.endBatch(leaseTimeMs, image);\n        java.util.Collections.reverse(results);\n"
                             + "        return results;")),
@@ -170,7 +173,7 @@ enum SeededBug {
             WorkloadKind.BANK,
             FaultGroup.NONE,
             raft(
-                    "keyspace/TxnEvaluator",
+                    "keyspace/request/TxnEvaluator",
                     "result.addResults(evaluate(op));",
                     "result.addResults(evaluate(op));\n            if (op.hasPut()) {\n                break;\n            }")),
     /**
@@ -182,7 +185,7 @@ enum SeededBug {
             WorkloadKind.ACCESS,
             FaultGroup.SLOW_NET,
             raft(
-                    "keyspace/AccessCheck",
+                    "keyspace/apply/AccessCheck",
                     "if (featureLevel < FeatureLevel.ACCESS ||",
                     "if (command.getCredential() != 1 ||")),
     /** A transaction's comparison of the modification revision always succeeds. */
@@ -190,7 +193,7 @@ enum SeededBug {
             WorkloadKind.APPEND,
             FaultGroup.NONE,
             raft(
-                    "keyspace/CompareEvaluator",
+                    "keyspace/request/CompareEvaluator",
                     "holds(compare.getOperator(), keyRecord == null ? 0 : keyRecord.modRevision(), compare.getModRevision());",
                     "true;")),
     /** A read at a past revision returns the current data. */
@@ -198,7 +201,7 @@ enum SeededBug {
             WorkloadKind.BANK,
             FaultGroup.NONE,
             raft(
-                    "keyspace/StoredView",
+                    "keyspace/apply/StoredView",
                     "? new RewoundRecords(reader, counting(new CurrentRecords(reader)), revision, meta.revision())",
                     "? new CurrentRecords(reader)")),
     /** One in fifty messages to configuration subscribers is lost. */
@@ -206,7 +209,7 @@ enum SeededBug {
             WorkloadKind.CONFIG,
             FaultGroup.NONE,
             server(
-                    "service/configuration/Subscriber",
+                    "service/configuration/subscription/ConfigSubscriberState",
                     "if (!lagged) {\n                waiting",
                     "if (!lagged && revision % 50 != 7) {\n                waiting"));
 

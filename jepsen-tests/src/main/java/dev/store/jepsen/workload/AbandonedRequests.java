@@ -68,8 +68,8 @@ final class AbandonedRequests {
         if (Cancellations.maybeAbandon(2, entered, mine)
                 .handle((done, failure) -> failure == null)
                 .join()) {
-            Optional<Boolean> unused =
-                    Cancellations.resultOf(barrier.leave().orTimeout(5, TimeUnit.SECONDS).thenApply(done -> true));
+            Optional<Boolean> unused = Cancellations.resultOf(
+                    barrier.leave().orTimeout(5, TimeUnit.SECONDS).thenApply(done -> true));
         }
     }
 

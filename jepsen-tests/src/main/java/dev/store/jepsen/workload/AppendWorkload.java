@@ -124,7 +124,9 @@ public final class AppendWorkload extends AbstractWorkload {
                     .map(String::valueOf)
                     .collect(Collectors.joining(","));
             txn.addThen(TxnOp.newBuilder()
-                    .setPut(Put.newBuilder().setKey(RandomNodeClient.bytes(key)).setValue(RandomNodeClient.bytes(value))));
+                    .setPut(Put.newBuilder()
+                            .setKey(RandomNodeClient.bytes(key))
+                            .setValue(RandomNodeClient.bytes(value))));
         }
         TxnResponse response = client.kv(RandomNodeClient.DEADLINE)
                 .txn(TxnRequest.newBuilder().setTxn(txn).build());

@@ -55,7 +55,8 @@ public final class ApplicationWorkload extends AbstractWorkload {
     @Override
     public void start() {
         for (int i = 0; i < APPLICATIONS; i++) {
-            applications.add(new SimulatedApplication("app-" + i, endpoints.client().build()));
+            applications.add(
+                    new SimulatedApplication("app-" + i, endpoints.client().build()));
         }
         super.start();
         AtomicInteger owner = new AtomicInteger();
@@ -91,13 +92,18 @@ public final class ApplicationWorkload extends AbstractWorkload {
         for (SimulatedApplication application : applications) {
             Await.until(CONVERGENCE_TIMEOUT, "the final write by " + application.name(), () -> add(application, calls)
                     .isPresent());
-            Await.until(CONVERGENCE_TIMEOUT, "the final publication by " + application.name(), () -> publish(application, calls)
+            Await.until(CONVERGENCE_TIMEOUT, "the final publication by " + application.name(), () -> publish(
+                            application, calls)
                     .isPresent());
-            Await.until(CONVERGENCE_TIMEOUT, "the final registration by " + application.name(), () -> register(application, calls));
+            Await.until(
+                    CONVERGENCE_TIMEOUT,
+                    "the final registration by " + application.name(),
+                    () -> register(application, calls));
         }
         SimulatedApplication asked = applications.get(0);
         List<Object> elements = Await.value(CONVERGENCE_TIMEOUT, "the final read", () -> read(asked, calls));
-        String content = asked.store().config().get(SimulatedApplication.ENTRY).join().text();
+        String content =
+                asked.store().config().get(SimulatedApplication.ENTRY).join().text();
         for (SimulatedApplication application : applications) {
             String name = application.name();
             // Read the set again on each poll, because a write whose response was lost may still take effect.
@@ -113,7 +119,8 @@ public final class ApplicationWorkload extends AbstractWorkload {
             calls.note("saw-elements", application.events(), Map.of("snapshots", application.snapshots()));
             calls.note("saw-versions", application.versions(), Map.of("key", SimulatedApplication.ENTRY));
         }
-        abandonedRequests.awaitReleased(applications.stream().map(SimulatedApplication::store).toList(), CONVERGENCE_TIMEOUT);
+        abandonedRequests.awaitReleased(
+                applications.stream().map(SimulatedApplication::store).toList(), CONVERGENCE_TIMEOUT);
     }
 
     @Override

@@ -108,7 +108,10 @@ public final class ConfigWorkload extends AbstractWorkload {
     }
 
     private Optional<Published> publish(
-            StoreClient store, OperationRecorder calls, int entry, UnaryOperator<CompletableFuture<Published>> maybeAbandon) {
+            StoreClient store,
+            OperationRecorder calls,
+            int entry,
+            UnaryOperator<CompletableFuture<Published>> maybeAbandon) {
         String content = "content " + contents.incrementAndGet();
         return calls.call(
                 "publish",

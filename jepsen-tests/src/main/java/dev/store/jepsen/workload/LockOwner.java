@@ -69,7 +69,8 @@ final class LockOwner implements AutoCloseable {
                 "lock",
                 null,
                 key,
-                () -> Cancellations.maybeAbandon(4, store.locks().lock(spec.ttl(TTL).atMost(WAIT)), mine),
+                () -> Cancellations.maybeAbandon(
+                        4, store.locks().lock(spec.ttl(TTL).atMost(WAIT)), mine),
                 this::granted);
         if (granted.isEmpty()) {
             return;

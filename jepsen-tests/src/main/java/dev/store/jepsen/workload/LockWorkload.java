@@ -48,7 +48,8 @@ public final class LockWorkload extends AbstractWorkload {
 
     @Override
     public void finish() {
-        Cancellations.awaitLocksFree(owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.TIMEOUT);
+        Cancellations.awaitLocksFree(
+                owners.stream().map(LockOwner::store).toList(), names, LockOwner.TTL, Await.TIMEOUT);
     }
 
     @Override

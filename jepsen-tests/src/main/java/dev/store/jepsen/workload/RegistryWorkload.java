@@ -93,8 +93,12 @@ public final class RegistryWorkload extends AbstractWorkload {
         observer.invoke("lease-gone", null, facts);
         Await.until(Await.TIMEOUT, "the expiry of instance " + id, () -> !passes(store(mine), service));
         observer.ok(null, Map.of());
-        Optional<Boolean> unused =
-                calls.call("deregister", null, Map.of(), last::deregister, found -> RandomNodeClient.Completion.of(found, Map.of()));
+        Optional<Boolean> unused = calls.call(
+                "deregister",
+                null,
+                Map.of(),
+                last::deregister,
+                found -> RandomNodeClient.Completion.of(found, Map.of()));
     }
 
     private static Optional<RegisteredInstance> register(
@@ -105,7 +109,11 @@ public final class RegistryWorkload extends AbstractWorkload {
             OperationRecorder calls,
             Map<String, Object> facts) {
         return calls.call(
-                f, ttl, facts, () -> store.services().register(registration), done -> RandomNodeClient.Completion.of(ttl, Map.of()));
+                f,
+                ttl,
+                facts,
+                () -> store.services().register(registration),
+                done -> RandomNodeClient.Completion.of(ttl, Map.of()));
     }
 
     private static boolean passes(StoreClient store, String service) {
@@ -118,8 +126,9 @@ public final class RegistryWorkload extends AbstractWorkload {
     /** Registers an instance and cancels the request. The instance is persistent, so a leak would never expire. */
     private void registerAndCancel(StoreClient store, Random mine) {
         String id = "g" + numbers.incrementAndGet();
-        Registration registration =
-                Registration.of(CANCELLED_SERVICE, "machine", id).address("10.0.0.1").persistent();
+        Registration registration = Registration.of(CANCELLED_SERVICE, "machine", id)
+                .address("10.0.0.1")
+                .persistent();
         CompletableFuture<RegisteredInstance> asked =
                 Cancellations.maybeAbandon(1, store.services().register(registration), mine);
         // Registrations that completed before the cancellation are deregistered at the end.
@@ -145,8 +154,9 @@ public final class RegistryWorkload extends AbstractWorkload {
     @Override
     public void finish() {
         for (RegisteredInstance instance : unwanted) {
-            Await.until(Await.TIMEOUT, "a response to a deregistration", () -> Cancellations.resultOf(instance.deregister())
-                    .isPresent());
+            Await.until(
+                    Await.TIMEOUT, "a response to a deregistration", () -> Cancellations.resultOf(instance.deregister())
+                            .isPresent());
         }
         for (String id : doubtful) {
             Await.value(

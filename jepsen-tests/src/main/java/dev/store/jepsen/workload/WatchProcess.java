@@ -159,7 +159,8 @@ public final class WatchProcess implements AutoCloseable {
 
     @Override
     public synchronized String toString() {
-        return name + " has seen up to " + seen + " over " + connections + " connections; recent events: " + recentEvents;
+        return name + " has seen up to " + seen + " over " + connections + " connections; recent events: "
+                + recentEvents;
     }
 
     private synchronized void note(String what) {

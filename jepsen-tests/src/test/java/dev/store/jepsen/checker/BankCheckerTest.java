@@ -44,7 +44,9 @@ class BankCheckerTest {
 
     @Test
     void aCompactionErrorForAnUncompactedRevisionIsCaught() {
-        caught("had not been compacted", OpBuilder.call("bank-read-at", "", 5L, 2).refused(3, "COMPACTED: revision 5"));
+        caught(
+                "had not been compacted",
+                OpBuilder.call("bank-read-at", "", 5L, 2).refused(3, "COMPACTED: revision 5"));
     }
 
     private void caught(String problem, Operation... calls) {

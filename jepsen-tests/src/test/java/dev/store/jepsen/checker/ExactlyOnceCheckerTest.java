@@ -50,7 +50,8 @@ class ExactlyOnceCheckerTest {
     void aRefusedOperationThatTookEffectIsCaught() {
         assertThat(problems(List.of(new Change(3, "k", "v")), RegisterOps.refused(0, 1, "v")))
                 .containsExactly("k=v was rejected every time but took effect at [3]");
-        assertThat(problems(List.of(new Change(3, "k", "v")), RegisterOps.unknown(0, "v"), RegisterOps.refused(1, 2, "v")))
+        assertThat(problems(
+                        List.of(new Change(3, "k", "v")), RegisterOps.unknown(0, "v"), RegisterOps.refused(1, 2, "v")))
                 .isEmpty();
     }
 }

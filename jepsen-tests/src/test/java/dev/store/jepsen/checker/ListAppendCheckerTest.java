@@ -42,7 +42,10 @@ class ListAppendCheckerTest {
 
     @Test
     void aReadOfAnAbortedAppendIsCaught() {
-        caught("G1a", OpBuilder.call("txn", "", List.of(append("x", 1)), 0).refused(1, "changed"), txn(2, 3, read("x", 1)));
+        caught(
+                "G1a",
+                OpBuilder.call("txn", "", List.of(append("x", 1)), 0).refused(1, "changed"),
+                txn(2, 3, read("x", 1)));
     }
 
     @Test

@@ -55,7 +55,8 @@ class MutualExclusionCheckerTest {
     }
 
     private static void good(int permits, Operation... calls) {
-        assertThat(new MutualExclusionChecker(permits).check(List.of(calls)).problems()).isEmpty();
+        assertThat(new MutualExclusionChecker(permits).check(List.of(calls)).problems())
+                .isEmpty();
     }
 
     private static void caught(int permits, String problem, Operation... calls) {

@@ -17,7 +17,8 @@ final class RegisterOps {
 
     private RegisterOps() {}
 
-    static Operation ok(long begin, long end, String f, @Nullable Object argument, @Nullable Object response, long revision) {
+    static Operation ok(
+            long begin, long end, String f, @Nullable Object argument, @Nullable Object response, long revision) {
         return call(begin, end, OpType.OK, f, argument, response, Map.of("revision", revision));
     }
 

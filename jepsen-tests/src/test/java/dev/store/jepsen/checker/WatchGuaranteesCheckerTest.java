@@ -93,7 +93,12 @@ class WatchGuaranteesCheckerTest {
         assertThat(problems(began(2), events(A), events(B), events(B2), events(C), events(D)))
                 .anySatisfy(problem -> assertThat(problem).startsWith("Atomic"));
         assertThat(problems(
-                        began(2), events(A), new WatchMessage.Events(List.of(B), true), events(B2), events(C), events(D)))
+                        began(2),
+                        events(A),
+                        new WatchMessage.Events(List.of(B), true),
+                        events(B2),
+                        events(C),
+                        events(D)))
                 .isEmpty();
     }
 
@@ -139,7 +144,13 @@ class WatchGuaranteesCheckerTest {
     @Test
     void aCompactionErrorForARetainedRevisionIsCaught() {
         assertThat(problems(
-                        began(2), events(A), new WatchMessage.Compacted(2), began(3), events(B, B2), events(C), events(D)))
+                        began(2),
+                        events(A),
+                        new WatchMessage.Compacted(2),
+                        began(3),
+                        events(B, B2),
+                        events(C),
+                        events(D)))
                 .anySatisfy(problem -> assertThat(problem).contains("cancelled as compacted"));
     }
 }

@@ -110,7 +110,8 @@ class NodeClientTest {
         @Override
         public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
             for (int revision = 1; revision <= 5; revision++) {
-                responses.onNext(WatchResponse.newBuilder().setRevision(revision).build());
+                responses.onNext(
+                        WatchResponse.newBuilder().setRevision(revision).build());
             }
             return new StreamObserver<>() {
                 @Override

@@ -60,8 +60,8 @@ public final class Comparison implements AutoCloseable {
                 "%s: %d results equal, %d listed differences, %d unexpected%n",
                 protocol, equal, known, problems.size());
         if (!problems.isEmpty()) {
-            throw new AssertionError(problems.size() + " unexpected results with -Dstore.seed=" + FuzzSettings.seed() + ":\n"
-                    + problems.stream().limit(SHOWN_PROBLEMS).collect(Collectors.joining("\n")));
+            throw new AssertionError(problems.size() + " unexpected results with -Dstore.seed=" + FuzzSettings.seed()
+                    + ":\n" + problems.stream().limit(SHOWN_PROBLEMS).collect(Collectors.joining("\n")));
         }
         assertThat(equal + known).as("compared results").isPositive();
     }

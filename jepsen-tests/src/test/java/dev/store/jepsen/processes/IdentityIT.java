@@ -105,10 +105,8 @@ class IdentityIT {
         replaced.start();
         third.start();
 
-        Await.until(
-                Await.TIMEOUT, "the problem in the status", () -> third.client().status().getProblemsList().stream()
-                        .anyMatch(problem ->
-                                problem.contains("\"" + replaced.name() + "\" is not running at its address")));
+        Await.until(Await.TIMEOUT, "the problem in the status", () -> third.client().status().getProblemsList().stream()
+                .anyMatch(problem -> problem.contains("\"" + replaced.name() + "\" is not running at its address")));
         assertThatThrownBy(() -> get(third.client())).hasMessageContaining("no leader");
 
         replaced.kill();

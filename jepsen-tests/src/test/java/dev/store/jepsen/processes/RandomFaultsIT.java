@@ -65,7 +65,10 @@ class RandomFaultsIT {
                 nemesis.inject(FAULTS.get(random.nextInt(FAULTS.size())));
             }
             // Faults that stop all nodes may have left too little time for operations (seed 45728785122207).
-            Await.until(Await.TIMEOUT, MIN_OPERATIONS + " successful operations", () -> successful(recorder.history()) >= MIN_OPERATIONS);
+            Await.until(
+                    Await.TIMEOUT,
+                    MIN_OPERATIONS + " successful operations",
+                    () -> successful(recorder.history()) >= MIN_OPERATIONS);
         }
         cluster.awaitReady(Await.TIMEOUT);
 
@@ -79,14 +82,17 @@ class RandomFaultsIT {
     @Test
     void allGuaranteesHoldInARunOnADedicatedCluster() {
         FaultGroup faults = FaultGroup.PARTITION;
-        assertThat(faults.unavailableReason()).as("capabilities that this machine lacks").isEmpty();
+        assertThat(faults.unavailableReason())
+                .as("capabilities that this machine lacks")
+                .isEmpty();
         Path directory = Path.of("target", "jepsen", "run-" + seed);
 
         RunResult outcome = new Runner(System.out, true, SeededDefects.NONE)
                 .run(new RunSpec(WorkloadKind.APPEND, faults, 4, 3, seed), directory);
 
         assertThat(outcome.status()).as(outcome.summary()).isEqualTo(RunResult.Status.VALID);
-        assertThat(HistoryChecks.verdicts(History.read(directory.resolve("history.edn")))).isEqualTo(outcome.verdicts());
+        assertThat(HistoryChecks.verdicts(History.read(directory.resolve("history.edn"))))
+                .isEqualTo(outcome.verdicts());
     }
 
     private static List<WatchProcess> watchers(Cluster cluster, String prefix, long start, Random random) {

@@ -84,8 +84,8 @@ class RestoreIT {
                 awaitText(live, "v: saved");
                 assertThat(publish(app, "v: after")).isGreaterThan(lostVersion);
                 awaitText(live, "v: after");
-                Await.until(Await.TIMEOUT, "the loss of the lock", () -> door.lost()
-                        .isDone());
+                Await.until(
+                        Await.TIMEOUT, "the loss of the lock", () -> door.lost().isDone());
                 assertThat(door.lost().join().code()).isEqualTo(ErrorCode.LOCK_LOST);
                 assertThat(app.locks().lock(DOOR).join().token()).isGreaterThan(door.token());
             }

@@ -55,7 +55,8 @@ class SecureClusterIT {
     @Test
     void theAdministratorHasAccessAndOtherUsersLearnWhatIsMissing() throws IOException {
         assertExitCode(0, "bin/store put greeting hello --timeout 1m");
-        assertThat(assertExitCode(7, "bin/store put greeting hi --token ''")).contains("role with write of keys \"greeting\"");
+        assertThat(assertExitCode(7, "bin/store put greeting hi --token ''"))
+                .contains("role with write of keys \"greeting\"");
         assertExitCode(0, "echo 'correct horse' | bin/store user add bob --role reader --password-stdin");
         assertExitCode(
                 0,
@@ -68,11 +69,14 @@ class SecureClusterIT {
             assertThat(assertExitCode(7, "bin/store " + plain + " --context '' --endpoints 127.0.0.1:" + port))
                     .contains("takes only connections with TLS", "Check --ca");
         }
-        assertThat(assertExitCode(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting")).isEqualTo("hello\n");
+        assertThat(assertExitCode(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting"))
+                .isEqualTo("hello\n");
         assertThat(assertExitCode(7, "STORE_CONFIG=$PWD/bob.yaml bin/store put greeting hi"))
                 .contains("\"bob\" may not do this");
-        assertThat(assertExitCode(0, "bin/store access check bob read greeting")).contains("by role reader");
-        assertThat(assertExitCode(0, "timeout 60 bin/store elect job me -- echo elected")).contains("elected");
+        assertThat(assertExitCode(0, "bin/store access check bob read greeting"))
+                .contains("by role reader");
+        assertThat(assertExitCode(0, "timeout 60 bin/store elect job me -- echo elected"))
+                .contains("elected");
 
         SecuredScrape.check(store, directory, port);
     }
@@ -90,6 +94,8 @@ class SecureClusterIT {
         assertExitCode(0, "bin/store put greeting hello --timeout 1m");
         assertExitCode(0, "bin/store cluster destroy --yes");
 
-        assertThat(assertExitCode(0, "bin/store context list")).contains("elsewhere").doesNotContain("certificates", "local");
+        assertThat(assertExitCode(0, "bin/store context list"))
+                .contains("elsewhere")
+                .doesNotContain("certificates", "local");
     }
 }

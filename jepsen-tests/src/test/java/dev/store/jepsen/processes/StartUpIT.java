@@ -27,7 +27,8 @@ class StartUpIT {
     @Test
     void nodesThatStartTogetherElectALeaderAndKeepTheirData() {
         PreparedState state = PreparedState.of(PreparedState.root(), 3, KEYS, 100L * KEYS, System.out);
-        try (Cluster cluster = Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, List.of(), state))) {
+        try (Cluster cluster =
+                Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, List.of(), state))) {
             long revision = ThreeProcessesIT.revision(cluster);
             for (int round = 1; round <= ROUNDS; round++) {
                 long term = term(cluster.leader());

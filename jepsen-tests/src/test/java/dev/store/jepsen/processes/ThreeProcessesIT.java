@@ -150,7 +150,8 @@ class ThreeProcessesIT {
             }
             Optional<Long> first = client.once(others, prefix + i, "o" + i, 10);
             assertThat(first).as("operation %d", i).isPresent();
-            assertThat(client.resendLast(others.get(i % 2), prefix + i, "o" + i)).isEqualTo(first);
+            assertThat(client.resendLast(others.get(i % 2), prefix + i, "o" + i))
+                    .isEqualTo(first);
         }
         join(killer);
         leader.start();

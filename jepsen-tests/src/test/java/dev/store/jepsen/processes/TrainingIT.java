@@ -27,7 +27,8 @@ class TrainingIT {
                 "-cp",
                 Distribution.find().layout().resolve("lib/server") + "/*");
 
-        try (ExternalCommand training = new ExternalCommand(java, directory, Map.of("STORE_NODE_DATA", data.toString()))) {
+        try (ExternalCommand training =
+                new ExternalCommand(java, directory, Map.of("STORE_NODE_DATA", data.toString()))) {
             assertThat(training.run(
                                     "dev.store.server.process.training.Training",
                                     directory.resolve("training").toString())

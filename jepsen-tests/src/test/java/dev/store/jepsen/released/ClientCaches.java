@@ -29,7 +29,10 @@ final class ClientCaches {
     /** Fills the caches with a connected client. */
     static void fill(String endpoint, Path directory) {
         follow(endpoint, directory);
-        Await.until(Await.TIMEOUT, "the cache files of a service and an entry in " + directory, () -> files(directory) >= 2);
+        Await.until(
+                Await.TIMEOUT,
+                "the cache files of a service and an entry in " + directory,
+                () -> files(directory) >= 2);
     }
 
     /**

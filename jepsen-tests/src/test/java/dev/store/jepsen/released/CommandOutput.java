@@ -31,7 +31,8 @@ record CommandOutput(String command, int exitCode, JsonElement output) {
     }
 
     private static CommandOutput of(String command, StoreCommand.Result result) {
-        return new CommandOutput(command, result.exitCode(), json(result.output().strip()));
+        return new CommandOutput(
+                command, result.exitCode(), json(result.output().strip()));
     }
 
     private static JsonElement json(String text) {
@@ -45,7 +46,8 @@ record CommandOutput(String command, int exitCode, JsonElement output) {
 
     static CommandOutput parse(String line) {
         JsonObject all = JsonParser.parseString(line).getAsJsonObject();
-        return new CommandOutput(all.get("command").getAsString(), all.get("exit_code").getAsInt(), all.get("output"));
+        return new CommandOutput(
+                all.get("command").getAsString(), all.get("exit_code").getAsInt(), all.get("output"));
     }
 
     String line() {

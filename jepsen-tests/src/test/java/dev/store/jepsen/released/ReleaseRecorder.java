@@ -59,7 +59,8 @@ class ReleaseRecorder {
     private void recordContexts(Release release, StoreCommand store, Node node) throws IOException {
         String token = release.responses("writes.txt").stream()
                 .filter(response -> response.command().startsWith("token create ci "))
-                .map(response -> response.output().getAsJsonObject().get("token").getAsString())
+                .map(response ->
+                        response.output().getAsJsonObject().get("token").getAsString())
                 .findFirst()
                 .orElseThrow();
         run(store, "context", "add", "ci", "--endpoints", node.clientEndpoint(), "--token", token);

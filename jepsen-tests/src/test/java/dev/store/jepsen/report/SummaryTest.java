@@ -60,7 +60,8 @@ public class SummaryTest {
 
     @Test
     void bothFilesHaveTheFailovers(@TempDir Path directory) throws Exception {
-        RunStatistics metrics = new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
+        RunStatistics metrics =
+                new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
 
         SummaryFiles.write(
                 Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, metrics, List.of())), 0), directory);
@@ -78,7 +79,8 @@ public class SummaryTest {
     }
 
     /** Returns the record of a run. */
-    public static RunRecord record(String workload, String fault, String status, RunStatistics metrics, List<String> faults) {
+    public static RunRecord record(
+            String workload, String fault, String status, RunStatistics metrics, List<String> faults) {
         return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, metrics);
     }
 }

@@ -26,7 +26,9 @@ class HistoryChecksTest {
         begin(WorkloadKind.REGISTER);
         worker.invoke("write", "1", Map.of("key", "register/k"));
         worker.ok(null, Map.of("revision", 2L));
-        end(List.of(new Change(2, "register/k", "1")), List.of(new WatchMessage.Created(1), new WatchMessage.Progress(2)));
+        end(
+                List.of(new Change(2, "register/k", "1")),
+                List.of(new WatchMessage.Created(1), new WatchMessage.Progress(2)));
         recorder.history().writeTo(directory);
 
         History kept = History.read(directory.resolve("history.edn"));
@@ -36,7 +38,8 @@ class HistoryChecksTest {
                 .filteredOn(verdict -> !verdict.valid())
                 .extracting(Verdict::checker)
                 .containsExactly("watch w");
-        assertThat(Runner.worst(HistoryChecks.verdicts(kept), new ArrayList<>())).isEqualTo(RunResult.Status.VIOLATION);
+        assertThat(Runner.worst(HistoryChecks.verdicts(kept), new ArrayList<>()))
+                .isEqualTo(RunResult.Status.VIOLATION);
     }
 
     @Test
@@ -72,7 +75,8 @@ class HistoryChecksTest {
 
     @Test
     void aHistoryOfNoRunIsRefused() {
-        assertThatThrownBy(() -> HistoryChecks.verdicts(recorder.history())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> HistoryChecks.verdicts(recorder.history()))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -87,7 +91,9 @@ class HistoryChecksTest {
             one.invoke("compare-members", null, Map.of());
             one.ok(2L, Map.of());
 
-            assertThat(HistoryChecks.verdicts(fresh.history())).as(kind.cliName()).allMatch(Verdict::valid);
+            assertThat(HistoryChecks.verdicts(fresh.history()))
+                    .as(kind.cliName())
+                    .allMatch(Verdict::valid);
         }
     }
 

@@ -31,7 +31,8 @@ class WorkloadRunIT {
             Set<Thread> before = proxies();
             Set<Thread> seen = new HashSet<>();
             for (WorkloadKind kind : WorkloadKind.values()) {
-                WorkloadRun lane = new WorkloadRun(new RunSpec(kind, FaultGroup.NONE, 1, 1, 1), cluster, new HistoryRecorder(), new Random(1));
+                WorkloadRun lane = new WorkloadRun(
+                        new RunSpec(kind, FaultGroup.NONE, 1, 1, 1), cluster, new HistoryRecorder(), new Random(1));
                 seen.addAll(proxies());
 
                 lane.close();

@@ -26,8 +26,8 @@ class SkipLogEntryIT {
     private static final Pattern NAMED = Pattern.compile("applying log entry (\\d+@\\d+) again");
     private static final String COMMANDS =
             "List<Command> commands = guard.begin(position, batch) ? batch.getCommandsList() : List.of();";
-    private static final Edit POISON =
-            new Edit("store-raft/src/main/java/dev/store/raft/keyspace/StoredKeyspace.java", COMMANDS, COMMANDS + """
+    private static final Edit POISON = new Edit(
+            "store-raft/src/main/java/dev/store/raft/keyspace/apply/StoredKeyspace.java", COMMANDS, COMMANDS + """
 
                     if (commands.toString().contains("poison")) {
                         throw new IllegalStateException("a seeded defect");

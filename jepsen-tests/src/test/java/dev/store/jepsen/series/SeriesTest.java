@@ -144,7 +144,8 @@ class SeriesTest {
     void aRunWithAnotherDurationIsNotReused() {
         series(RunRecord.VALID).runOrReuse(cell);
 
-        assertThatThrownBy(() -> series(RunRecord.VALID).runOrReuse(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
+        assertThatThrownBy(() ->
+                        series(RunRecord.VALID).runOrReuse(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--time 15")
                 .hasMessageContaining("--time 20");
@@ -152,8 +153,8 @@ class SeriesTest {
 
     @Test
     void aCampaignStopsAfterEnoughEffectiveFaultsAndCanBeResumed() {
-        CampaignPlan plan =
-                new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
+        CampaignPlan plan = new CampaignPlan(
+                WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
         Campaign stopped = new Campaign(plan);
         assertThat(stopped.run(series(RunRecord.VALID))).isTrue();
         // Two faults take effect in each round, so three rounds are needed.
@@ -166,8 +167,8 @@ class SeriesTest {
 
     @Test
     void aCampaignWithoutEffectiveFaultsGivesUp() {
-        CampaignPlan plan =
-                new CampaignPlan(WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
+        CampaignPlan plan = new CampaignPlan(
+                WorkloadKind.SET, FaultGroup.KILL_LEADER, 5, 60, 3, 7, false, BackgroundLoad.NONE, false);
         Campaign campaign = new Campaign(plan);
 
         assertThat(campaign.run(series(RunRecord.INVALID))).isFalse();
@@ -178,8 +179,8 @@ class SeriesTest {
     @Test
     void plansAreReadAsTheyWereWritten() {
         MatrixPlan matrix = new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false);
-        CampaignPlan campaign =
-                new CampaignPlan(WorkloadKind.SET, FaultGroup.POWER_ALL, 30, 60, 5, 7, false, new BackgroundLoad(9, 99, 3), true);
+        CampaignPlan campaign = new CampaignPlan(
+                WorkloadKind.SET, FaultGroup.POWER_ALL, 30, 60, 5, 7, false, new BackgroundLoad(9, 99, 3), true);
         matrix.save(directory);
         campaign.save(directory);
 

@@ -260,8 +260,8 @@ public final class Calls {
                 listener.onEnd(null);
                 return;
             }
-            StoreException error =
-                    StatusTranslator.of(status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
+            StoreException error = StatusTranslator.of(
+                    status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
             if (!canceled) {
                 endpoint.failed(error.code(), channel);
             }

@@ -82,7 +82,8 @@ final class Endpoint {
                 penalize();
             }
             // An overloaded member is avoided too, because others may have capacity.
-            case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED -> penalize();
+            case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED ->
+                penalize();
             default -> {
                 // The error is about the request, not about the member.
             }

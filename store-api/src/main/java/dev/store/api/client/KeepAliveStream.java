@@ -54,8 +54,8 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        StoreException cause =
-                StatusTranslator.of(status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
+        StoreException cause = StatusTranslator.of(
+                status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
         keepAlives.context().execute(() -> keepAlives.ended(this, cause));
     }
 }

@@ -107,7 +107,8 @@ public final class KvClient {
 
     /** Puts a key. */
     public CompletableFuture<PutAnswer> put(PutOp put) {
-        return new RetryingCall<PutRequest, PutResponse, PutAnswer>(scope, KVGrpc.getPutMethod(), RetryingCall.mutation(scope)) {
+        return new RetryingCall<PutRequest, PutResponse, PutAnswer>(
+                scope, KVGrpc.getPutMethod(), RetryingCall.mutation(scope)) {
             @Override
             PutRequest request(@Nullable OperationId operation) {
                 PutRequest.Builder request =
@@ -172,7 +173,8 @@ public final class KvClient {
 
     /** Reads one page of keys. */
     public CompletableFuture<RangeAnswer> range(RangeOp range) {
-        return new RetryingCall<RangeRequest, RangeResponse, RangeAnswer>(scope, KVGrpc.getRangeMethod(), RetryPolicy.READ) {
+        return new RetryingCall<RangeRequest, RangeResponse, RangeAnswer>(
+                scope, KVGrpc.getRangeMethod(), RetryPolicy.READ) {
             @Override
             RangeRequest request(@Nullable OperationId operation) {
                 return RangeRequest.newBuilder()

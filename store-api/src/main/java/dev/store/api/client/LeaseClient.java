@@ -175,7 +175,8 @@ public final class LeaseClient {
      * @param limit at most this many, 1 to 10,000; 0 means 10,000
      */
     public CompletableFuture<LeaseList> list(long after, int limit) {
-        return new RetryingCall<LeaseListRequest, LeaseListResponse, LeaseList>(scope, LeaseGrpc.getListMethod(), RetryPolicy.READ) {
+        return new RetryingCall<LeaseListRequest, LeaseListResponse, LeaseList>(
+                scope, LeaseGrpc.getListMethod(), RetryPolicy.READ) {
             @Override
             LeaseListRequest request(@Nullable OperationId operation) {
                 return LeaseListRequest.newBuilder()

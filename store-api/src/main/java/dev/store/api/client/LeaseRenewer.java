@@ -300,7 +300,8 @@ final class LeaseRenewer {
                     lease.renewed(result.getTtlMs() * 1_000_000L, batch.sentNanos());
                 } else {
                     kept.remove(lease);
-                    lease.lose(result.getDenied() ? RenewedLease.denied(lease.id()) : RenewedLease.notFound(lease.id()));
+                    lease.lose(
+                            result.getDenied() ? RenewedLease.denied(lease.id()) : RenewedLease.notFound(lease.id()));
                 }
             }
         }

@@ -41,7 +41,8 @@ final class LoginTokenSource implements TokenSource {
      *
      * @param exchange sends the login request to a member
      */
-    LoginTokenSource(Supplier<CompletableFuture<LoginResponse>> exchange, LongSupplier nanoClock, LongSupplier wallClock) {
+    LoginTokenSource(
+            Supplier<CompletableFuture<LoginResponse>> exchange, LongSupplier nanoClock, LongSupplier wallClock) {
         this.exchange = exchange;
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;

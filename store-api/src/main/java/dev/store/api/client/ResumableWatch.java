@@ -35,7 +35,8 @@ final class ResumableWatch implements Watch {
         this.listener = listener;
         this.streams = streams;
         this.position = new WatchPosition(plan.create(), plan.deliversFragments());
-        this.delivery = new ListenerQueue(streams.executorFor(plan.chosenExecutor()), streams::returnCredit, this::broken);
+        this.delivery =
+                new ListenerQueue(streams.executorFor(plan.chosenExecutor()), streams::returnCredit, this::broken);
     }
 
     /** Whether this watch has ever blocked a shared stream, and therefore gets a dedicated one. */

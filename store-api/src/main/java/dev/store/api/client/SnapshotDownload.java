@@ -106,7 +106,8 @@ final class SnapshotDownload {
             throw new StoreException(
                     ErrorCode.CONNECTION_LOST,
                     endpoint.address() + ": snapshot of " + bytes + " bytes with SHA-256 " + hex(computed)
-                            + " (expected: " + (expectedSha256.isEmpty() ? "a checksum from the member" : hex(expectedSha256)) + ")");
+                            + " (expected: "
+                            + (expectedSha256.isEmpty() ? "a checksum from the member" : hex(expectedSha256)) + ")");
         }
         return new SnapshotReceipt(
                 Header.of(head.getHeader()),

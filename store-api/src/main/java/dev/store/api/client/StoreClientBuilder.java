@@ -206,7 +206,7 @@ public final class StoreClientBuilder {
             throw new IllegalArgumentException("endpoints: none (expected: 1 to " + EndpointParser.MAX_ENDPOINTS + ")");
         }
         Endpoints members = new Endpoints(endpoints, security.channels(DEFAULT_PING_SECONDS), shuffled);
-        return new StoreClient(
-                security.connected(new CallScope(new ClientContext(members, failFast, callbacks, trace, caller), settings)));
+        return new StoreClient(security.connected(
+                new CallScope(new ClientContext(members, failFast, callbacks, trace, caller), settings)));
     }
 }

@@ -70,8 +70,9 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.calls = calls;
         this.subscription = subscription;
         this.listener = listener;
-        this.files =
-                cache == null ? null : new CacheWriter(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
+        this.files = cache == null
+                ? null
+                : new CacheWriter(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
     }
 
     void begin(Duration cacheAfter) {

@@ -86,7 +86,8 @@ abstract class BalancingStrategy {
 
         @Override
         void chooseFrom(List<Backend> candidates) {
-            shares = new WeightedRoundRobin<>(candidates, backend -> backend.instance().weight(), random);
+            shares = new WeightedRoundRobin<>(
+                    candidates, backend -> backend.instance().weight(), random);
         }
 
         @Override

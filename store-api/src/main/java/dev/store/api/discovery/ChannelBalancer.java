@@ -186,7 +186,9 @@ final class ChannelBalancer extends LoadBalancer {
                     case READY, CONNECTING -> PickResult.withNoResult();
                     default ->
                         PickResult.withError(
-                                own.isEmpty() ? Status.UNAVAILABLE.withDescription(part.noInstanceMessage()) : failureOf(own));
+                                own.isEmpty()
+                                        ? Status.UNAVAILABLE.withDescription(part.noInstanceMessage())
+                                        : failureOf(own));
                 };
         return new Choice(memory, ready, noInstanceResult);
     }
@@ -257,7 +259,8 @@ final class ChannelBalancer extends LoadBalancer {
          * The destination of a call. A call queued under an older policy is routed again, because its old destination
          * may be empty.
          */
-        private CallRouter.Destination destination(PickSubchannelArgs call, PolicyConfigSelector.@Nullable CallRouting way) {
+        private CallRouter.Destination destination(
+                PickSubchannelArgs call, PolicyConfigSelector.@Nullable CallRouting way) {
             if (way == null) {
                 return router.main();
             }

@@ -70,7 +70,8 @@ final class ResumableServiceWatch implements ServiceWatch {
     private boolean delivering;
     private boolean closed;
 
-    ResumableServiceWatch(Calls calls, WatchServicesRequest request, ServiceListener listener, @Nullable ServiceCacheFile file) {
+    ResumableServiceWatch(
+            Calls calls, WatchServicesRequest request, ServiceListener listener, @Nullable ServiceCacheFile file) {
         this.calls = calls;
         this.request = request;
         this.listener = listener;

@@ -210,7 +210,9 @@ public final class ServicesClient {
             String service, String node, String id, String check, Health health, String output) {
         InstanceRef ref = ref(service, node, id);
         RegisteredInstance own = own().find(ref);
-        return own == null ? send(ref, new CheckReports.Report(check, health, output)) : own.report(check, health, output);
+        return own == null
+                ? send(ref, new CheckReports.Report(check, health, output))
+                : own.report(check, health, output);
     }
 
     CompletableFuture<Void> send(InstanceRef ref, CheckReports.Report report) {

@@ -152,7 +152,8 @@ final class StoreNameResolver extends NameResolver {
                         .of(router.in(destination, state.instances()), one -> one, one -> false));
                 parts.put(
                         destination,
-                        new ChannelRouting.Part(instances, policy, places.noInstanceMessage(destination.toString(), state)));
+                        new ChannelRouting.Part(
+                                instances, policy, places.noInstanceMessage(destination.toString(), state)));
             }
         }
         if (!places.unresolved.isEmpty()) {

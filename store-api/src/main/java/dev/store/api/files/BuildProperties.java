@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 
-/** Reads the {@code version.properties} that the build writes beside the main class of the server and of the command line. */
+/** Reads the {@code version.properties} that the build writes for the server and the command line. */
 public final class BuildProperties {
     private static final String UNKNOWN = "unknown";
 

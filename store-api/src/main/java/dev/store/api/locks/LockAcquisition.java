@@ -20,7 +20,11 @@ final class LockAcquisition {
     private final Consumer<StoreException> onLoss = this::lost;
 
     private LockAcquisition(
-            Calls calls, String name, QueueEntryRef place, AbandonableFuture<HeldLock> asked, LongPollCall<LockRequest, LockResponse> call) {
+            Calls calls,
+            String name,
+            QueueEntryRef place,
+            AbandonableFuture<HeldLock> asked,
+            LongPollCall<LockRequest, LockResponse> call) {
         this.calls = calls;
         this.name = name;
         this.place = place;

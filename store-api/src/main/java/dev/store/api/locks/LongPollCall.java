@@ -79,7 +79,8 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
                     calls.closed() ? ErrorCode.CANCELED : ErrorCode.DEADLINE_EXCEEDED,
                     calls.closed()
                             ? "client: closed (expected: open)"
-                            : "no member responded within " + FAILOVER_TIMEOUT.toSeconds() + " s after the end of the wait"));
+                            : "no member responded within " + FAILOVER_TIMEOUT.toSeconds()
+                                    + " s after the end of the wait"));
             return;
         }
         Attempt hung = takeCurrent();

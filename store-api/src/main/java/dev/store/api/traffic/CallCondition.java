@@ -21,7 +21,10 @@ final class CallCondition {
      * @param value extracts the attribute from a call; returns null if it is absent
      */
     private record Part(
-            String of, String expected, Function<NormalizedCall, @Nullable String> value, Predicate<@Nullable String> test) {}
+            String of,
+            String expected,
+            Function<NormalizedCall, @Nullable String> value,
+            Predicate<@Nullable String> test) {}
 
     private final List<Part> parts = new ArrayList<>();
 
@@ -32,8 +35,9 @@ final class CallCondition {
         condition.path(match);
         if (match.getMethodsCount() > 0) {
             List<String> methods = List.copyOf(match.getMethodsList());
-            condition.add("method", "is " + String.join(" or ", methods), NormalizedCall::method, seen -> methods.stream()
-                    .anyMatch(method -> method.equalsIgnoreCase(seen)));
+            condition.add(
+                    "method", "is " + String.join(" or ", methods), NormalizedCall::method, seen -> methods.stream()
+                            .anyMatch(method -> method.equalsIgnoreCase(seen)));
         }
         if (match.getHostsCount() > 0) {
             List<String> hosts = match.getHostsList().stream()
@@ -68,7 +72,11 @@ final class CallCondition {
     private void path(TrafficMatch match) {
         if (!match.getPath().isEmpty()) {
             List<String> paths = RequestPaths.spellings(match.getPath(), false);
-            add("path", "is " + shown(match.getPath()), NormalizedCall::path, seen -> seen != null && paths.contains(seen));
+            add(
+                    "path",
+                    "is " + shown(match.getPath()),
+                    NormalizedCall::path,
+                    seen -> seen != null && paths.contains(seen));
         }
         if (!match.getPathPrefix().isEmpty()) {
             List<String> prefixes = RequestPaths.spellings(match.getPathPrefix(), true);
@@ -106,9 +114,15 @@ final class CallCondition {
                     value,
                     seen -> seen.startsWith(match.getPrefix()));
         } else if (!match.getSuffix().isEmpty()) {
-            addValueTest(of, match, "ends with " + shown(match.getSuffix()), value, seen -> seen.endsWith(match.getSuffix()));
+            addValueTest(
+                    of,
+                    match,
+                    "ends with " + shown(match.getSuffix()),
+                    value,
+                    seen -> seen.endsWith(match.getSuffix()));
         } else if (!match.getRegex().isEmpty()) {
-            addValueTest(of, match, "matches " + shown(match.getRegex()), value, Pattern.compile(match.getRegex())::matches);
+            addValueTest(
+                    of, match, "matches " + shown(match.getRegex()), value, Pattern.compile(match.getRegex())::matches);
         } else {
             boolean present = (!match.hasPresent() || match.getPresent()) != match.getInvert();
             add(of, present ? "is present" : "is absent", value, seen -> (seen != null) == present);
@@ -131,7 +145,10 @@ final class CallCondition {
     }
 
     private void add(
-            String of, String expected, Function<NormalizedCall, @Nullable String> value, Predicate<@Nullable String> test) {
+            String of,
+            String expected,
+            Function<NormalizedCall, @Nullable String> value,
+            Predicate<@Nullable String> test) {
         parts.add(new Part(of, expected, value, test));
     }
 

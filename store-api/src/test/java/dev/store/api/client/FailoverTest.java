@@ -157,8 +157,8 @@ class FailoverTest {
         // The kernel accepts connections to this socket, but nothing responds.
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Endpoints endpoints = new Endpoints(List.of("127.0.0.1:" + silent.getLocalPort()), cold, false);
-            try (StoreClient first = new StoreClient(
-                    new CallScope(new ClientContext(endpoints, false, null), CallSettings.DEFAULT.withTimeout(timeout)))) {
+            try (StoreClient first = new StoreClient(new CallScope(
+                    new ClientContext(endpoints, false, null), CallSettings.DEFAULT.withTimeout(timeout)))) {
                 long start = System.nanoTime();
                 StoreException error = failure(first.kv().get("a"));
 

@@ -93,7 +93,8 @@ class LoginTokenSourceTest {
 
     @Test
     void concurrentCallsShareOneLogin() {
-        try (StoreClient client = builder().login("alice", FakeAuthenticator.PASSWORD).build()) {
+        try (StoreClient client =
+                builder().login("alice", FakeAuthenticator.PASSWORD).build()) {
             List<CompletableFuture<PutAnswer>> puts = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 puts.add(client.kv().put("k" + i, "v"));

@@ -16,7 +16,8 @@ class StatusTranslatorTest {
         Endpoint endpoint = new Endpoint("127.0.0.1:1", new ChannelFactory(InsecureChannelCredentials.create(), 10));
         Status status = Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
 
-        assertThat(StatusTranslator.of(status, new Metadata(), "127.0.0.1:1", endpoint).code())
+        assertThat(StatusTranslator.of(status, new Metadata(), "127.0.0.1:1", endpoint)
+                        .code())
                 .isEqualTo(ErrorCode.CONNECTION_LOST);
         assertThat(StatusTranslator.of(Status.UNKNOWN, new Metadata(), "127.0.0.1:1", endpoint)
                         .code())

@@ -48,17 +48,18 @@ class QueueEntryRefTest {
             Lease lease = shared.use().join();
             List<Long> asked = new CopyOnWriteArrayList<>();
             CompletableFuture<QueueEntryRef> place = new CompletableFuture<>();
-            place.complete(new QueueEntryRef(new QueueEntries(store.calls()), shared, lease, "queue", "owner", token -> {
-                asked.add(token);
-                if (token > 0) {
-                    return CompletableFuture.completedFuture(token);
-                }
-                place.join().granted(7);
-                place.join().onResponse(1, null);
-                place.join().releaseAbandoned();
-                return CompletableFuture.failedFuture(
-                        new StoreException(ErrorCode.LOCK_NOT_HELD, "it had not come when the member looked"));
-            }));
+            place.complete(
+                    new QueueEntryRef(new QueueEntries(store.calls()), shared, lease, "queue", "owner", token -> {
+                        asked.add(token);
+                        if (token > 0) {
+                            return CompletableFuture.completedFuture(token);
+                        }
+                        place.join().granted(7);
+                        place.join().onResponse(1, null);
+                        place.join().releaseAbandoned();
+                        return CompletableFuture.failedFuture(
+                                new StoreException(ErrorCode.LOCK_NOT_HELD, "it had not come when the member looked"));
+                    }));
 
             assertThat(place.join().leave()).failsWithin(Duration.ofSeconds(10));
 

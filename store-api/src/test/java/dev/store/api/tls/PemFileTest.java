@@ -53,7 +53,8 @@ class PemFileTest {
                         .hasMessageContaining("is not the key of");
             }
         }
-        Path encrypted = Files.writeString(directory.resolve("encrypted.key"), pem("ENCRYPTED PRIVATE KEY", new byte[9]));
+        Path encrypted =
+                Files.writeString(directory.resolve("encrypted.key"), pem("ENCRYPTED PRIVATE KEY", new byte[9]));
         assertThatThrownBy(() -> PemText.key(encrypted, own.getCertificate())).hasMessageContaining("openssl pkey");
     }
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests route matching, weighted targets, subsets and effective rules. */
 class RouteMatchingTest {
-    private record TestCall(String method, String host, String path, Map<String, String> headers) implements TrafficCall {
+    private record TestCall(String method, String host, String path, Map<String, String> headers)
+            implements TrafficCall {
         @Override
         public @Nullable String header(String name) {
             return headers.get(name);

@@ -127,7 +127,8 @@ public final class LoginCommand extends CallCommand {
                     .take());
             return ExitCode.OK;
         }
-        context.println("logged in as " + userName + " until " + Text.time(response.getExpiresAtMs()) + ", context " + name);
+        context.println(
+                "logged in as " + userName + " until " + Text.time(response.getExpiresAtMs()) + ", context " + name);
         if (!current) {
             context.err()
                     .println("store: this is not the current context; select it with --context " + name

@@ -86,7 +86,8 @@ final class FailedAttempts {
             return new StoreException(ErrorCode.DEADLINE_EXCEEDED, "no response within " + timeoutMillis + " ms");
         }
         if (e.code() == ErrorCode.UNREACHABLE) {
-            return new StoreException(ErrorCode.UNREACHABLE, "no member can be reached: " + joinedReasons(), e.details(), null);
+            return new StoreException(
+                    ErrorCode.UNREACHABLE, "no member can be reached: " + joinedReasons(), e.details(), null);
         }
         return new StoreException(e.code(), joinedReasons(), e.details(), null);
     }

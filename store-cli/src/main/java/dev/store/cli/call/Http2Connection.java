@@ -53,7 +53,8 @@ final class Http2Connection implements Closeable {
     /** When the wait for the current response started. For the first call, this includes the time to connect. */
     private long waitStartNanos;
 
-    private Http2Connection(Endpoint endpoint, Credentials credentials, Socket socket, long startNanos) throws IOException {
+    private Http2Connection(Endpoint endpoint, Credentials credentials, Socket socket, long startNanos)
+            throws IOException {
         this.endpoint = endpoint;
         this.credentials = credentials;
         this.waitStartNanos = startNanos;
@@ -66,7 +67,8 @@ final class Http2Connection implements Closeable {
     }
 
     /** Connects within the timeout, or fails with {@link ErrorCode#UNREACHABLE}. */
-    static Http2Connection open(Endpoint endpoint, Credentials credentials, @Nullable TlsDialer tls, long timeoutMillis) {
+    static Http2Connection open(
+            Endpoint endpoint, Credentials credentials, @Nullable TlsDialer tls, long timeoutMillis) {
         long startNanos = System.nanoTime();
         Socket socket;
         try {

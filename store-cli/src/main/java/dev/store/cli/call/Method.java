@@ -12,7 +12,8 @@ import com.google.protobuf.Parser;
  */
 // The request type parameter exists only so that the compiler checks that each method gets the right request.
 @SuppressWarnings("UnusedTypeParameter")
-public record Method<Q extends MessageLite, R extends MessageLite>(String path, Parser<R> responseParser, Effect effect) {
+public record Method<Q extends MessageLite, R extends MessageLite>(
+        String path, Parser<R> responseParser, Effect effect) {
     /** The effect of a call, which determines whether it may be retried after an unknown outcome. */
     public enum Effect {
         /** A read, which is always safe to retry. */

@@ -181,7 +181,8 @@ public final class Methods {
         return new Method<>(path, responses, Method.Effect.IDEMPOTENT_WRITE);
     }
 
-    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> nonIdempotentWrite(String path, Parser<R> responses) {
+    private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> nonIdempotentWrite(
+            String path, Parser<R> responses) {
         return new Method<>(path, responses, Method.Effect.WRITE);
     }
 }

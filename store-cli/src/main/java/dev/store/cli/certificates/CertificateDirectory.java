@@ -113,7 +113,8 @@ public final class CertificateDirectory {
         if (old.getIssuerX500Principal().equals(old.getSubjectX500Principal())) {
             renewed = new CertificateIssuer(null, PemText.key(own, old)).renew(old);
         } else {
-            X509Certificate caCertificate = PemText.certificates(caCertificate()).get(0);
+            X509Certificate caCertificate =
+                    PemText.certificates(caCertificate()).get(0);
             if (!old.getIssuerX500Principal().equals(caCertificate.getSubjectX500Principal())) {
                 throw new IllegalArgumentException(file + ": signed by " + old.getIssuerX500Principal() + " (expected: "
                         + caCertificate.getSubjectX500Principal() + ", the CA " + caCertificate() + ")");

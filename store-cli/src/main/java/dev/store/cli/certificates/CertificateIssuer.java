@@ -106,15 +106,16 @@ final class CertificateIssuer {
         Duration validity = Duration.between(
                         old.getNotBefore().toInstant(), old.getNotAfter().toInstant())
                 .minus(BACKDATED);
-        return sign(X500Name.getInstance(old.getSubjectX500Principal().getEncoded()), old.getPublicKey(), validity, to -> {
-            JcaX509CertificateHolder holder = new JcaX509CertificateHolder(old);
-            for (ASN1ObjectIdentifier each : COPIED_EXTENSIONS) {
-                Extension extension = holder.getExtension(each);
-                if (extension != null) {
-                    to.addExtension(extension);
-                }
-            }
-        });
+        return sign(
+                X500Name.getInstance(old.getSubjectX500Principal().getEncoded()), old.getPublicKey(), validity, to -> {
+                    JcaX509CertificateHolder holder = new JcaX509CertificateHolder(old);
+                    for (ASN1ObjectIdentifier each : COPIED_EXTENSIONS) {
+                        Extension extension = holder.getExtension(each);
+                        if (extension != null) {
+                            to.addExtension(extension);
+                        }
+                    }
+                });
     }
 
     private static void leaf(X509v3CertificateBuilder to, KeyPurposeId... purposes) throws IOException {

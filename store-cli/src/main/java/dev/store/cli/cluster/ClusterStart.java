@@ -71,8 +71,9 @@ final class ClusterStart extends LocalCommand {
         progress.status("starting " + layout.size() + " nodes in " + directory);
         cluster.start(Durations.parseMillis("--wait", wait), progress);
         progress.clear();
-        String contextName =
-                layout.secure() ? LocalContext.use(layout, new LocalSecurity(layout.directory()), context.environment()) : "";
+        String contextName = layout.secure()
+                ? LocalContext.use(layout, new LocalSecurity(layout.directory()), context.environment())
+                : "";
         if (local.json()) {
             Json document = new Json()
                     .object()
@@ -107,7 +108,8 @@ final class ClusterStart extends LocalCommand {
                     secure);
         }
         ClusterLayout layout = saved.get();
-        boolean other = (nodes != null && nodes != layout.size()) || (basePort != null && basePort != layout.basePort());
+        boolean other =
+                (nodes != null && nodes != layout.size()) || (basePort != null && basePort != layout.basePort());
         if (other) {
             throw new LocalFailure(
                     "OTHER_PLAN",

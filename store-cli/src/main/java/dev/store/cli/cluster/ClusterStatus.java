@@ -38,7 +38,8 @@ final class ClusterStatus extends LocalCommand {
         nodes.add(states);
         nodes.print(
                 "no nodes",
-                document -> document.field("folder", cluster.layout().directory().toString()));
+                document ->
+                        document.field("folder", cluster.layout().directory().toString()));
         return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
@@ -49,7 +50,9 @@ final class ClusterStatus extends LocalCommand {
                 .onlyIf(state -> state.pid() != 0)
                 .text("ROLE", "role", ClusterStatus::role)
                 .field((json, state) -> json.field("answers", state.status() != null || state.serving()))
-                .number("REVISION", "revision", state -> statusOrDefault(state).getHeader().getRevision())
+                .number("REVISION", "revision", state -> statusOrDefault(state)
+                        .getHeader()
+                        .getRevision())
                 .onlyIf(state -> state.status() != null)
                 .number(
                         "LAG",

@@ -32,7 +32,8 @@ final class DataDirectorySetting {
             return;
         }
         Path configuredPath = Path.of(named.group(1).replace("''", "'"));
-        boolean ofAnotherCopy = Files.exists(configuredPath.resolveSibling(node.config().getFileName()));
+        boolean ofAnotherCopy =
+                Files.exists(configuredPath.resolveSibling(node.config().getFileName()));
         if (configuredPath.equals(node.data()) || !(ofAnotherCopy || Files.exists(node.data()))) {
             return;
         }

@@ -140,7 +140,9 @@ final class LocalCluster {
     /** Returns the state of each node. */
     List<NodeState> states() {
         Credentials credentials = layout.credentials();
-        return layout.nodes().stream().map(node -> NodeState.of(node, credentials)).toList();
+        return layout.nodes().stream()
+                .map(node -> NodeState.of(node, credentials))
+                .toList();
     }
 
     /** Stops the nodes gracefully, one after another, and returns how many were running. */

@@ -14,11 +14,14 @@ final class LocalContext {
     private LocalContext() {}
 
     /** Saves the context, makes it current and returns its name. */
-    static String use(ClusterLayout layout, LocalSecurity security, Map<String, String> environment) throws IOException {
+    static String use(ClusterLayout layout, LocalSecurity security, Map<String, String> environment)
+            throws IOException {
         ContextsFile file = ContextsFile.of(environment);
         ClusterContexts contexts = file.read();
         String name = NAME;
-        for (int number = 2; contexts.all().containsKey(name) && !belongsTo(contexts.named(name), layout.directory()); number++) {
+        for (int number = 2;
+                contexts.all().containsKey(name) && !belongsTo(contexts.named(name), layout.directory());
+                number++) {
             name = NAME + "-" + number;
         }
         ClusterContext cluster = ClusterContext.empty()

@@ -54,9 +54,13 @@ public final class ConnectionConfig {
             cluster = ClusterContext.empty();
         }
         String contextEndpoints = cluster.get(ClusterContext.ENDPOINTS);
-        ConnectionConfig config = new ConnectionConfig(file, used, explicit != null ? explicit : contextEndpoints.isEmpty() ? ENDPOINTS_DEFAULT : contextEndpoints);
+        ConnectionConfig config = new ConnectionConfig(
+                file,
+                used,
+                explicit != null ? explicit : contextEndpoints.isEmpty() ? ENDPOINTS_DEFAULT : contextEndpoints);
         config.set("STORE_CA", options.ca, environment, config.file(cluster, ClusterContext.CA));
-        boolean ownCert = config.set("STORE_CERT", options.cert, environment, config.file(cluster, ClusterContext.CERT));
+        boolean ownCert =
+                config.set("STORE_CERT", options.cert, environment, config.file(cluster, ClusterContext.CERT));
         // The context's key does not match an explicitly given certificate.
         config.set("STORE_KEY", options.key, environment, ownCert ? "" : config.file(cluster, ClusterContext.KEY));
         config.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(ClusterContext.SERVER_NAME));
@@ -129,7 +133,9 @@ public final class ConnectionConfig {
         String token = security.getOrDefault(TOKEN, "");
         TlsFiles tls = security.size() == (token.isEmpty() ? 0 : 1) ? null : tls();
         if (tls != null) {
-            tls.certificate().ifPresent(own -> CertificateExpiryWarning.warn(own, security.get("STORE_CERT"), file, commandContext));
+            tls.certificate()
+                    .ifPresent(own ->
+                            CertificateExpiryWarning.warn(own, security.get("STORE_CERT"), file, commandContext));
         }
         return new Credentials(tls, security.get("STORE_SERVER_NAME"), token.isEmpty() ? null : resolveToken(token));
     }

@@ -69,7 +69,8 @@ final class ConfigImport extends CallCommand {
         warnAboutFiles("skipped", source.skipped(), "GROUP/NAME files");
         warnAboutFiles("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");
         if (releases.isEmpty()) {
-            throw new IllegalArgumentException("directory: " + directory + " has no entries (expected: GROUP/NAME files)");
+            throw new IllegalArgumentException(
+                    "directory: " + directory + " has no entries (expected: GROUP/NAME files)");
         }
         if (releases.size() > 1) {
             context.err()
@@ -139,7 +140,8 @@ final class ConfigImport extends CallCommand {
         }
     }
 
-    private ConfigPublishResponse publish(BlockingClient calls, List<ConfigDraft> drafts, boolean dry) throws IOException {
+    private ConfigPublishResponse publish(BlockingClient calls, List<ConfigDraft> drafts, boolean dry)
+            throws IOException {
         return calls.unary(
                 ConfigMethods.publish(),
                 ConfigPublishRequest.newBuilder()

@@ -33,7 +33,8 @@ final class ConfigSchemaGet extends CallCommand {
                                 .build())
                 .getSchemasList()) {
             if (schema.getName().equals(ConfigTarget.of(target).name())) {
-                String text = ConfigText.escapeForTerminal(context, schema.getSchema().toStringUtf8());
+                String text =
+                        ConfigText.escapeForTerminal(context, schema.getSchema().toStringUtf8());
                 context.print(text.endsWith("\n") ? text : text + "\n");
                 return ExitCode.OK;
             }

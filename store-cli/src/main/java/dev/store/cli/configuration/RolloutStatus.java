@@ -45,8 +45,9 @@ final class RolloutStatus {
     static List<String> behind(ConfigReceiptsResponse response, boolean canaryOnly) {
         List<String> behind = new ArrayList<>();
         for (ConfigReceipt receipt : response.getReceiptsList()) {
-            boolean counts =
-                    !canaryOnly || response.getGrayVersion() == 0 || receipt.getMeantVersion() == response.getGrayVersion();
+            boolean counts = !canaryOnly
+                    || response.getGrayVersion() == 0
+                    || receipt.getMeantVersion() == response.getGrayVersion();
             if (counts && receipt.getMeantVersion() != 0 && receipt.getMeantVersion() != receipt.getRunningVersion()) {
                 behind.add(receipt.getInstance().getId());
             }

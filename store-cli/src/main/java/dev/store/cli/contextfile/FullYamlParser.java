@@ -53,7 +53,8 @@ final class FullYamlParser {
                 case "contexts" ->
                     mapping("contexts", entry.getValue())
                             .forEach((name, fields) -> all.put(
-                                    ClusterContexts.requireValidName(String.valueOf(name)), parseContext(String.valueOf(name), fields)));
+                                    ClusterContexts.requireValidName(String.valueOf(name)),
+                                    parseContext(String.valueOf(name), fields)));
                 default -> throw unknown("", entry.getKey(), List.of("current", "contexts"));
             }
         }

@@ -33,7 +33,8 @@ final class Demo {
         StoreClient store = client.namespace(NAMESPACE);
         try {
             cleanUp(store);
-            try (DemoProcesses instances = new DemoProcesses(String.join(",", client.endpoints()), NAMESPACE, variables)) {
+            try (DemoProcesses instances =
+                    new DemoProcesses(String.join(",", client.endpoints()), NAMESPACE, variables)) {
                 new DemoSteps(store, instances, out).runAll();
             }
             cleanUp(store);

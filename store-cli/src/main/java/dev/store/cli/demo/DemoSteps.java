@@ -80,8 +80,8 @@ final class DemoSteps {
                 .resolve(ServiceQuery.of(PaymentsProcess.SERVICE).linearizable())
                 .join();
         for (ServiceInstance instance : state.instances()) {
-            println("  " + instance.id() + "  " + instance.address() + ":" + instance.port() + "  zone " + instance.zone()
-                    + "  " + instance.health() + "  pid " + instances.pid(instance.id()));
+            println("  " + instance.id() + "  " + instance.address() + ":" + instance.port() + "  zone "
+                    + instance.zone() + "  " + instance.health() + "  pid " + instances.pid(instance.id()));
         }
         require(state.instances().size() == 3, "three instances, but there are " + state.instances());
     }
@@ -183,7 +183,8 @@ final class DemoSteps {
         for (int i = 0; i < 8; i++) {
             try {
                 String response = call(payments);
-                fees.put(response.substring(0, response.indexOf(' ')), response.substring(response.indexOf(" of ") + 4));
+                fees.put(
+                        response.substring(0, response.indexOf(' ')), response.substring(response.indexOf(" of ") + 4));
             } catch (CallFailed e) {
                 // The call reached the dead instance before the client ejected it.
             }

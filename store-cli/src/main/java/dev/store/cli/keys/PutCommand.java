@@ -116,7 +116,8 @@ public final class PutCommand extends CallCommand {
                 document.bytes("key", response.getResult().getKey());
             }
             if (response.getResult().hasPrevious()) {
-                KeyValueFormatter.object(document, "previous", response.getResult().getPrevious());
+                KeyValueFormatter.object(
+                        document, "previous", response.getResult().getPrevious());
             }
             context.println(document.endObject().take());
             return ExitCode.OK;

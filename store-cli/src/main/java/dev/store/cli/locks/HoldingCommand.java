@@ -61,7 +61,8 @@ public abstract class HoldingCommand extends StreamCommand {
     }
 
     /** Acquires the lock and runs the command under it. Without a command, holds the lock until Ctrl-C. */
-    final int hold(StoreClient client, LockSpec requested, @Nullable Bytes value, List<String> command) throws IOException {
+    final int hold(StoreClient client, LockSpec requested, @Nullable Bytes value, List<String> command)
+            throws IOException {
         long graceMillis = Durations.parseMillis("--grace", grace);
         CompletableFuture<HeldLock> acquisition = client.locks().lock(withOptions(requested, value));
         Thread cancelHook = new Thread(() -> acquisition.cancel(false), "give-up");

@@ -52,13 +52,17 @@ public final class StatusCommand extends CallCommand {
                             ? "none"
                             : report.statusOrDefault().getLeader())
             .onlyIf(Report::responded)
-            .cell("REVISION", report -> Long.toString(report.statusOrDefault().getHeader().getRevision()))
+            .cell(
+                    "REVISION",
+                    report -> Long.toString(report.statusOrDefault().getHeader().getRevision()))
             .onlyIf(Report::responded)
             .rightAligned()
             .cell("APPLIED", report -> applied(report.statusOrDefault().getLog()))
             .onlyIf(Report::responded)
             .rightAligned()
-            .cell("SIZE", report -> Text.bytes(report.statusOrDefault().getStorage().getDbSizeBytes()))
+            .cell(
+                    "SIZE",
+                    report -> Text.bytes(report.statusOrDefault().getStorage().getDbSizeBytes()))
             .onlyIf(Report::responded)
             .rightAligned()
             .cell("FREE", report -> free(report.statusOrDefault().getStorage().getFreeBytes()))
@@ -76,8 +80,9 @@ public final class StatusCommand extends CallCommand {
             .onlyIf(Report::responded)
             .cell(
                     "NOTE",
-                    report ->
-                            report.responded() ? String.join("; ", report.statusOrDefault().getProblemsList()) : errorText(report))
+                    report -> report.responded()
+                            ? String.join("; ", report.statusOrDefault().getProblemsList())
+                            : errorText(report))
             .flexible();
 
     private static final long DEFAULT_MILLIS_PER_MEMBER = 2_000;

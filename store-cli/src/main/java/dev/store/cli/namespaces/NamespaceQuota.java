@@ -124,7 +124,9 @@ final class NamespaceQuota extends CallCommand {
         return calls
                 .unary(
                         QuotaMethods.list(),
-                        ListQuotasRequest.newBuilder().setNamespace(targetNamespace).build())
+                        ListQuotasRequest.newBuilder()
+                                .setNamespace(targetNamespace)
+                                .build())
                 .getNamespacesList()
                 .stream()
                 .filter(use -> use.getNamespace().equals(targetNamespace))

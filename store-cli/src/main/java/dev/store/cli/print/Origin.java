@@ -12,7 +12,8 @@ public record Origin(String principal, String address, String via) {
 
     /** Creates an origin from response fields, in which members omit default values. */
     public static Origin of(String principal, String address, String via) {
-        return new Origin(principal.isEmpty() ? "anonymous" : principal, address, via.isEmpty() ? DEFAULT_INTERFACE : via);
+        return new Origin(
+                principal.isEmpty() ? "anonymous" : principal, address, via.isEmpty() ? DEFAULT_INTERFACE : via);
     }
 
     /** Formats the address for a table, followed by the interface unless it is the default. */

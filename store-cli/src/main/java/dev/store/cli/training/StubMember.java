@@ -154,7 +154,8 @@ final class StubMember implements Closeable {
             data.writeInt(message.length);
             data.write(message);
             writer.headers(
-                    pendingStream, List.of(new Header(":status", "200"), new Header("content-type", "application/grpc")));
+                    pendingStream,
+                    List.of(new Header(":status", "200"), new Header("content-type", "application/grpc")));
             writer.data(false, pendingStream, data, (int) data.size());
             writer.synReply(true, pendingStream, List.of(new Header("grpc-status", "0")));
             writer.flush();

@@ -63,7 +63,8 @@ public final class Training {
     }
 
     /** Runs commands through a context with TLS and a token. */
-    private static void trainSecured(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+    private static void trainSecured(Path directory)
+            throws IOException, GeneralSecurityException, InterruptedException {
         ThrowawayKey key = ThrowawayKey.generate(directory);
         try (StubMember member = StubMember.start(key.context())) {
             Map<String, String> environment =

@@ -48,7 +48,8 @@ final class ComparisonParser {
         switch (field) {
             case "value", "val" -> compare.setValue(right.text());
             case "version", "ver" -> compare.setVersion(OperationOptions.parse(field, right.string()));
-            case "create", "c", "create_revision" -> compare.setCreateRevision(OperationOptions.parse(field, right.string()));
+            case "create", "c", "create_revision" ->
+                compare.setCreateRevision(OperationOptions.parse(field, right.string()));
             case "mod", "m", "mod_revision" -> compare.setModRevision(OperationOptions.parse(field, right.string()));
             case "lease", "lease_id" -> compare.setLeaseId(OperationOptions.parse(field, right.string()));
             case "exists" -> {

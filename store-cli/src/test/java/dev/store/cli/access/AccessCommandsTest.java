@@ -102,7 +102,9 @@ class AccessCommandsTest {
             CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> recover("30s"));
             member.take();
             Files.delete(directory.resolve(RecoveryFiles.REQUEST));
-            Files.move(Files.writeString(directory.resolve("part"), "stt_fresh\n"), directory.resolve(RecoveryFiles.TOKEN));
+            Files.move(
+                    Files.writeString(directory.resolve("part"), "stt_fresh\n"),
+                    directory.resolve(RecoveryFiles.TOKEN));
 
             assertThat(run.get().out()).isEqualTo("stt_fresh\n");
         }

@@ -102,8 +102,7 @@ class BlockingClientTest {
 
     @Test
     void anUnreachableMemberIsSkipped() throws IOException {
-        try (ScriptedMember member =
-                        ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
                 BlockingClient calls = calls(5_000, unusedEndpoint(), member.endpoint())) {
             calls.unary(Methods.get(), GET);
 

@@ -33,8 +33,7 @@ class ServiceMethodsTest {
 
     @ParameterizedTest
     @MethodSource("services")
-    void everyUnaryMethodIsDeclaredWithItsResponseType(Class<?> methods, ServiceDescriptor service)
-            throws Exception {
+    void everyUnaryMethodIsDeclaredWithItsResponseType(Class<?> methods, ServiceDescriptor service) throws Exception {
         Map<String, MethodDescriptor<?, ?>> protocol = service.getMethods().stream()
                 .filter(method -> method.getType() == MethodDescriptor.MethodType.UNARY)
                 .collect(Collectors.toMap(method -> "/" + method.getFullMethodName(), method -> method));

@@ -22,7 +22,8 @@ class TcpDialerTest {
         try (ServerSocket server = new ServerSocket(0, 1, alive)) {
             Endpoint endpoint = new Endpoint("store.example", server.getLocalPort());
 
-            try (Socket socket = new TcpDialer(host -> new InetAddress[] {dead, alive}).connect(endpoint, TIMEOUT_MILLIS)) {
+            try (Socket socket =
+                    new TcpDialer(host -> new InetAddress[] {dead, alive}).connect(endpoint, TIMEOUT_MILLIS)) {
                 assertThat(socket.getInetAddress()).isEqualTo(alive);
             }
         }

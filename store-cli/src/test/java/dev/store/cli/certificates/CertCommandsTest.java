@@ -129,7 +129,8 @@ class CertCommandsTest {
         CommandRun renewal = new CommandRun().run("cert", "renew", file("n1.pem"), file("ca.pem"));
 
         assertThat(renewal.exitCode()).as(renewal.err()).isEqualTo(ExitCode.OK);
-        X509Certificate renewed = PemText.certificates(directory.resolve("n1.pem")).get(0);
+        X509Certificate renewed =
+                PemText.certificates(directory.resolve("n1.pem")).get(0);
         assertThat(renewed.getSerialNumber()).isNotEqualTo(old.getSerialNumber());
         assertThat(renewed.getPublicKey()).isEqualTo(old.getPublicKey());
         assertThat(renewed.getSubjectAlternativeNames()).containsExactlyElementsOf(old.getSubjectAlternativeNames());

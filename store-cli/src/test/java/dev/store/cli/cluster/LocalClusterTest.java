@@ -137,7 +137,8 @@ class LocalClusterTest {
 
     @Test
     void nodeCountAndBasePortAreValidated() {
-        assertThatThrownBy(() -> new ClusterLayout(directory, 10, 7400)).hasMessageContaining("--nodes: 10 (expected: 1 to 9)");
+        assertThatThrownBy(() -> new ClusterLayout(directory, 10, 7400))
+                .hasMessageContaining("--nodes: 10 (expected: 1 to 9)");
         assertThatThrownBy(() -> new ClusterLayout(directory, 3, 65_520)).hasMessageContaining("--base-port: 65520");
         assertThatThrownBy(() -> new ClusterLayout(directory, 3, 80)).hasMessageContaining("--base-port: 80");
     }
@@ -283,7 +284,9 @@ class LocalClusterTest {
             CommandRun run = cluster(Path.of("x"), command.toArray(new String[0]));
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(run.err()).contains("there is no cluster in " + directory).contains("store cluster start");
+            assertThat(run.err())
+                    .contains("there is no cluster in " + directory)
+                    .contains("store cluster start");
         }
     }
 }

@@ -118,7 +118,9 @@ class ConfigCommandsTest {
     void publishTakesContentFromArgumentAndStandardInput() throws IOException {
         try (ScriptedMember member = publishing()) {
             CommandRun.against(member.endpoint()).run("config", "publish", "g/a", "text", "--label", "x=y");
-            CommandRun.against(member.endpoint()).withInput("{}").run("config", "publish", "g/a", "-", "--type", "json");
+            CommandRun.against(member.endpoint())
+                    .withInput("{}")
+                    .run("config", "publish", "g/a", "-", "--type", "json");
 
             ConfigDraft argument = ((ConfigPublishRequest) member.requests().get(0)).getDrafts(0);
             assertThat(argument.getContent().toStringUtf8()).isEqualTo("text");
@@ -189,8 +191,8 @@ class ConfigCommandsTest {
 
     @Test
     void historyIsATable() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
+        try (ScriptedMember member =
+                ScriptedMember.start(unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
                         .setHeader(HEADER)
                         .setNewestVersion(2)
                         .addVersions(entry(2, "b"))
@@ -266,8 +268,8 @@ class ConfigCommandsTest {
 
     @Test
     void grayStartSendsTheRule() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
+        try (ScriptedMember member =
+                ScriptedMember.start(unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
                         .setHeader(HEADER)
                         .setVersion(4)
                         .setNewestVersion(3)

@@ -89,7 +89,8 @@ class ContentWarningsTest {
 
     @Test
     void everyWayToPublishWarns() throws IOException {
-        Path empty = Files.createFile(Files.createDirectory(directory.resolve("g")).resolve("b.yaml"));
+        Path empty =
+                Files.createFile(Files.createDirectory(directory.resolve("g")).resolve("b.yaml"));
 
         assertThat(warnings("", "config", "publish", "g/a", "text", "--with", "g/b.yaml=" + empty))
                 .contains("rollback g/b.yaml 2")

@@ -253,8 +253,8 @@ class ExportDirectoryTest {
     void invalidDirectoriesAreRejected() throws IOException {
         Files.createDirectories(directory.resolve("full"));
         Files.writeString(directory.resolve("full/file"), "x");
-        CommandRun exported =
-                new CommandRun().run("config", "export", directory.resolve("full").toString());
+        CommandRun exported = new CommandRun()
+                .run("config", "export", directory.resolve("full").toString());
         assertThat(exported.exitCode()).isEqualTo(ExitCode.CONFLICT);
         assertThat(exported.err()).contains("not empty");
         assertThat(new CommandRun()
@@ -262,8 +262,8 @@ class ExportDirectoryTest {
                         .exitCode())
                 .isEqualTo(ExitCode.FAILED);
         Files.writeString(directory.resolve("full/manifest.json"), "{\"entries\":[{\"group\":\"g\"}]}");
-        CommandRun broken =
-                new CommandRun().run("config", "import", directory.resolve("full").toString());
+        CommandRun broken = new CommandRun()
+                .run("config", "import", directory.resolve("full").toString());
         assertThat(broken.err()).contains("manifest.json").contains("expected: a manifest written by");
     }
 

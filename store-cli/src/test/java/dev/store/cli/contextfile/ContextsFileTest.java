@@ -127,7 +127,8 @@ class ContextsFileTest {
     @ValueSource(strings = {"node:\n  name: n1\ntls:\n", "cluster.name: shop\n", "{\"tls\": {\"mode\": \"require\"}}"})
     void theSettingsOfANodeAreNeitherReadNorOverwritten(String settings) throws IOException {
         Path node = Files.writeString(directory.resolve("store.yaml"), settings);
-        ContextsFile file = ContextsFile.of(Map.of("STORE_CONFIG", node.toString(), "XDG_CONFIG_HOME", directory.toString()));
+        ContextsFile file =
+                ContextsFile.of(Map.of("STORE_CONFIG", node.toString(), "XDG_CONFIG_HOME", directory.toString()));
 
         assertThat(file.read().all()).isEmpty();
         file.write(ClusterContexts.NONE.with("a", ClusterContext.empty()));

@@ -70,8 +70,8 @@ class ServiceCommandsTest {
     }
 
     private static ScriptedMember resolving(ResolveResponse.Builder response) throws IOException {
-        return ScriptedMember.start(unary(
-                DiscoveryGrpc.getResolveMethod(), q -> response.setHeader(HEADER).build()));
+        return ScriptedMember.start(unary(DiscoveryGrpc.getResolveMethod(), q -> response.setHeader(HEADER)
+                .build()));
     }
 
     @Test
@@ -215,8 +215,8 @@ class ServiceCommandsTest {
             CommandRun none = CommandRun.against(member.endpoint()).run("service", "check", "pay", "h1", "2");
             assertThat(none.exitCode()).isEqualTo(ExitCode.NO);
         }
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(DiscoveryGrpc.getUpdateCheckMethod(), q -> UpdateCheckResponse.newBuilder()
+        try (ScriptedMember member =
+                ScriptedMember.start(unary(DiscoveryGrpc.getUpdateCheckMethod(), q -> UpdateCheckResponse.newBuilder()
                         .setHeader(HEADER)
                         .setChanged(true)
                         .build()))) {
@@ -275,8 +275,8 @@ class ServiceCommandsTest {
                 .setCritical(1)
                 .setLastChangeRevision(41)
                 .build();
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(DiscoveryGrpc.getListServicesMethod(), q -> ListServicesResponse.newBuilder()
+        try (ScriptedMember member =
+                ScriptedMember.start(unary(DiscoveryGrpc.getListServicesMethod(), q -> ListServicesResponse.newBuilder()
                         .setHeader(HEADER)
                         .addServices(pay)
                         .build()))) {

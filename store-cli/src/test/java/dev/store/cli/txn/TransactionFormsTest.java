@@ -113,7 +113,8 @@ class TransactionFormsTest {
 
     @Test
     void existsAndMissingNeedNoOperator() {
-        assertThat(TxnTextParser.parse("exists(a)\nmissing(b)\nexists(c) != true\n").getCompares(1))
+        assertThat(TxnTextParser.parse("exists(a)\nmissing(b)\nexists(c) != true\n")
+                        .getCompares(1))
                 .isEqualTo(Compare.newBuilder()
                         .setKeys(key("b"))
                         .setOperator(Compare.Operator.OPERATOR_EQUAL)
@@ -198,8 +199,8 @@ class TransactionFormsTest {
 
     @Test
     void jsonWithADuplicateKeyIsRejected() {
-        assertThatThrownBy(
-                        () -> TxnJsonParser.parse("{\"then\":[{\"put\":{\"key\":\"k\",\"value\":\"a\",\"value\":\"b\"}}]}"))
+        assertThatThrownBy(() ->
+                        TxnJsonParser.parse("{\"then\":[{\"put\":{\"key\":\"k\",\"value\":\"a\",\"value\":\"b\"}}]}"))
                 .hasMessageContaining("\"value\" appears twice");
         assertThatThrownBy(() -> TxnJsonParser.parse("{\"then\":[")).hasMessageContaining("invalid JSON");
         assertThatThrownBy(() -> TxnJsonParser.parse("[".repeat(100_000))).hasMessageContaining("nested");

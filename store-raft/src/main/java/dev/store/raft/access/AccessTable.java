@@ -128,7 +128,9 @@ public final class AccessTable {
      * @param mappedRoles the roles from an identity provider's rules; ignored for every other principal
      */
     public PermissionSet permissions(String principal, List<String> mappedRoles) {
-        return principal.startsWith(PROVIDER_PREFIX) ? new PermissionSet(principal, grants(mappedRoles)) : permissions(principal);
+        return principal.startsWith(PROVIDER_PREFIX)
+                ? new PermissionSet(principal, grants(mappedRoles))
+                : permissions(principal);
     }
 
     /** The permissions of a caller, whether they are enforced or not. */
@@ -175,10 +177,11 @@ public final class AccessTable {
 
     /** Whether any user, or a token that never expires, may change permissions. {@link LastAdministrator} has the stricter rule. */
     public boolean hasAdministrator() {
-        RequiredPermission change = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+        RequiredPermission change =
+                RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
         return users.keySet().stream()
-                        .anyMatch(
-                                user -> !user.equals(ANONYMOUS) && permissions(user).allows(change))
+                        .anyMatch(user ->
+                                !user.equals(ANONYMOUS) && permissions(user).allows(change))
                 || tokens.entrySet().stream()
                         .anyMatch(token -> token.getValue().getExpiresAtMs() == 0
                                 && permissions(TOKEN_PREFIX + token.getKey()).allows(change));

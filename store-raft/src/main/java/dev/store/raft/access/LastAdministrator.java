@@ -13,7 +13,8 @@ import dev.store.raft.v1.Command;
  * certificate or JWT to make this change.
  */
 public final class LastAdministrator {
-    private static final RequiredPermission ADMINISTER = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
+    private static final RequiredPermission ADMINISTER =
+            RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE);
 
     private LastAdministrator() {}
 

@@ -138,7 +138,8 @@ public final class PermissionSet {
         markChecked();
         RequiredPermission any = RequiredPermission.any(kind, namespace, NameRange.ALL);
         if (any.anyOf().stream().noneMatch(action -> allowsSome(action, kind, namespace))) {
-            throw denied("a permission on some " + RequiredPermission.word(kind.name()) + " in namespace \"" + namespace + "\"");
+            throw denied("a permission on some " + RequiredPermission.word(kind.name()) + " in namespace \"" + namespace
+                    + "\"");
         }
     }
 

@@ -157,7 +157,8 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        CompletableFuture<Void> current = readIndex.confirmLeadership().thenCompose(index -> applied.awaitIndex(index, TIMEOUT));
+        CompletableFuture<Void> current =
+                readIndex.confirmLeadership().thenCompose(index -> applied.awaitIndex(index, TIMEOUT));
         return current.thenApply(done -> holder.with(keyspace -> {
             TimeToLiveReply.Builder reply = TimeToLiveReply.newBuilder().setRevision(keyspace.revision());
             Optional<LeaseState> lease = keyspace.lease(leaseId).filter(found -> sameNamespace(found, namespace));

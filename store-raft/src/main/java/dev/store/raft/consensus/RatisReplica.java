@@ -126,7 +126,9 @@ public final class RatisReplica implements Replica {
     @Override
     public CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
         CompletableFuture<Void> checked = check.apply(command);
-        return checked == null ? proposeAdmitted(command, atMost) : checked.thenCompose(done -> proposeAdmitted(command, atMost));
+        return checked == null
+                ? proposeAdmitted(command, atMost)
+                : checked.thenCompose(done -> proposeAdmitted(command, atMost));
     }
 
     private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {

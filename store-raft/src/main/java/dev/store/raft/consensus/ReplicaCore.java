@@ -104,7 +104,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         }
     }
 
-    private ReplicaCore(ReplicaOptions options, ReplicaDependencies parts, DataDirectory dataDirectory) throws IOException {
+    private ReplicaCore(ReplicaOptions options, ReplicaDependencies parts, DataDirectory dataDirectory)
+            throws IOException {
         this.options = options;
         this.parts = parts;
         this.dataDirectory = dataDirectory;
@@ -119,8 +120,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = new EmptyStart(options, parts.members(), parts.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
-        LiveDirectories live = new LiveDirectories(
-                options.dataDirectory(), directory -> parts.keyspaces().open(directory, watches.listener(), parts.leases()));
+        LiveDirectories live = new LiveDirectories(options.dataDirectory(), directory -> parts.keyspaces()
+                .open(directory, watches.listener(), parts.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
         this.raft = new RaftPort(options, raftDirectory, appenders, machine, parts.members());
@@ -136,7 +137,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.membership = new Membership(
                 raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);
         this.caughtUpMembers = new CaughtUpMembers(raft::division, appenders);
-        ReplicaStatus.Parts statusParts = new ReplicaStatus.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
+        ReplicaStatus.Parts statusParts =
+                new ReplicaStatus.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
         this.status = new ReplicaStatus(options, parts.version(), statusParts);
         this.upkeep = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
         this.local = newLocalMember(voters);

@@ -347,7 +347,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
 
         private void add(Map<String, CommandBatch> lines, TimedLease lease, long deadlineMs, boolean expiry) {
             LeaseState state = lease.state();
-            CommandBatch line = lines.computeIfAbsent(state.namespace(), name -> new CommandBatch(name, expiry, new ArrayList<>()));
+            CommandBatch line =
+                    lines.computeIfAbsent(state.namespace(), name -> new CommandBatch(name, expiry, new ArrayList<>()));
             line.deadlines.add(LeaseDeadline.newBuilder()
                     .setLeaseId(state.id())
                     .setEpoch(state.epoch())

@@ -178,7 +178,8 @@ public final class WriteBatchBuffer {
      */
     public byte[] toByteArray(int logFamily) {
         if (logFamily < 0 || logFamily > MAX_FAMILY_ID) {
-            throw new IllegalArgumentException("column family: " + logFamily + " (expected: 0 to " + MAX_FAMILY_ID + ")");
+            throw new IllegalArgumentException(
+                    "column family: " + logFamily + " (expected: 0 to " + MAX_FAMILY_ID + ")");
         }
         if (!isOnePiece()) {
             throw new IllegalStateException("image: " + (before.size() + 1) + " pieces (expected: one)");

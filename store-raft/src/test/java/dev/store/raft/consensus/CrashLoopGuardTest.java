@@ -71,7 +71,8 @@ class CrashLoopGuardTest {
     private static StoredKeyspace replay(EntryGuard guard) {
         StoredKeyspace keyspace = StoredKeyspace.open(
                 new MemoryStore(),
-                new StoredKeyspace.Observers(new CrashingListener(), LeaseObserver.NONE, Runnable::run, failure -> {}, guard));
+                new StoredKeyspace.Observers(
+                        new CrashingListener(), LeaseObserver.NONE, Runnable::run, failure -> {}, guard));
         keyspace.apply(new LogPosition(1, 1), batch("a", 1_001));
         keyspace.apply(new LogPosition(1, 2), DEADLY);
         keyspace.apply(new LogPosition(1, 3), batch("b", 1_003));

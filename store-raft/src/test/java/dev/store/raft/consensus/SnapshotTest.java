@@ -237,8 +237,8 @@ class SnapshotTest {
             revision = written.revision();
             assertThat(revision).isEqualTo(50);
             assertThat(written.bytes()).isEqualTo(Files.size(file));
-            assertThatThrownBy(() ->
-                            SnapshotRestore.restore(file, "n1", old.groupId, directory.resolve("same"), Clock.systemUTC()))
+            assertThatThrownBy(() -> SnapshotRestore.restore(
+                            file, "n1", old.groupId, directory.resolve("same"), Clock.systemUTC()))
                     .hasMessageContaining("expected: a new id");
         }
 

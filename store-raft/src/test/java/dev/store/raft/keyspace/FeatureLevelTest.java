@@ -89,7 +89,9 @@ class FeatureLevelTest {
         }
         List<CommandResult> responses = apply(FeatureLevel.BOUNDED, reads.toArray(Command[]::new));
 
-        assertThat(responses.stream().mapToLong(CommandResult::getSerializedSize).sum())
+        assertThat(responses.stream()
+                        .mapToLong(CommandResult::getSerializedSize)
+                        .sum())
                 .isLessThan(EntryBudget.RESULT_BYTES + (1 << 20));
         CommandResult last = responses.get(69);
         assertThat(last.getFailure().getCode()).isEqualTo(ErrorCode.OVERLOADED.name());

@@ -372,8 +372,8 @@ class LeaderLeaseKeeperTest {
         pass(100);
         assertThat(keeper.complete(keeper.begin("", List.of(1L)))).containsExactly(5_000L);
 
-        late.forEach(command ->
-                table.apply(new LeaseStateModel.Entry(TERM + 2, TERM + 2, keeper.leaseTimeMs() + 90_000, command), keeper));
+        late.forEach(command -> table.apply(
+                new LeaseStateModel.Entry(TERM + 2, TERM + 2, keeper.leaseTimeMs() + 90_000, command), keeper));
 
         assertThat(table.has(1)).isTrue();
     }

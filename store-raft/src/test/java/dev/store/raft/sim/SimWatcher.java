@@ -183,7 +183,8 @@ final class SimWatcher {
             spec = spec(cluster.truth.revision());
             promises.restart(spec);
         } else if (canceled.code() != ErrorCode.NOT_READY) {
-            throw new InvariantViolation("Resumable", "a watch is canceled only for a valid reason", canceled.toString());
+            throw new InvariantViolation(
+                    "Resumable", "a watch is canceled only for a valid reason", canceled.toString());
         }
         Objects.requireNonNull(watcher).close();
         Objects.requireNonNull(member).left(this);

@@ -70,8 +70,7 @@ public record ServerArguments(Action action, @Nullable Path file, boolean json, 
      * Returns the settings file: the one named by {@code --config}, else by {@code STORE_CONFIG}, else null. The command line
      * also uses that variable for its contexts file, which the server ignores.
      */
-    public @Nullable
-    Path fileOr(Map<String, String> environment) {
+    public @Nullable Path fileOr(Map<String, String> environment) {
         String named = environment.getOrDefault("STORE_CONFIG", "");
         if (file != null || named.isEmpty()) {
             return file;

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 public record AccessSettings(
         String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser, List<IdentityProvider> providers) {
     static final SettingsSection SECTION = new SettingsSection("access");
-    private static final SettingType<String> TEXT = SettingType.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
+    private static final SettingType<String> TEXT =
+            SettingType.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
     private static final Setting<Optional<Path>> PROVIDERS = SECTION.setting(
             "providers",
             SettingType.optional(SettingType.FILE),

@@ -22,8 +22,8 @@ import java.util.function.Function;
  */
 public record ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
     static final SettingsSection SECTION = new SettingsSection("cluster");
-    private static final Setting<String> NAME =
-            SECTION.setting("name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
+    private static final Setting<String> NAME = SECTION.setting(
+            "name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
     private static final Setting<Optional<UUID>> ID = SECTION.setting(
             "id",
             SettingType.optional(SettingType.ID),

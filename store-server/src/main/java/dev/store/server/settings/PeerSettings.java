@@ -28,7 +28,10 @@ public record PeerSettings(Duration proposeTimeout, Duration readTimeout, Durati
             "How long a follower waits for the leader's response to other calls. It is also the total"
                     + " timeout of a read without a deadline.");
     private static final Setting<Duration> STATUS_TIMEOUT = SECTION.setting(
-            "status-timeout", SettingType.duration("100ms", "1m"), "2s", "How long to wait for the status of another member.");
+            "status-timeout",
+            SettingType.duration("100ms", "1m"),
+            "2s",
+            "How long to wait for the status of another member.");
 
     PeerSettings(SettingValues values) {
         this(values.get(PROPOSE_TIMEOUT), values.get(READ_TIMEOUT), values.get(STATUS_TIMEOUT));

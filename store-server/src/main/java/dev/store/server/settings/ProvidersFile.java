@@ -88,7 +88,11 @@ final class ProvidersFile {
         List<String> known = new ArrayList<>(List.of("name", "rules", "trust-domain", "svid-ca"));
         known.addAll(JWT_KEYS);
         String name = fields.only(known.toArray(String[]::new)).text("name", "");
-        fields.check(SettingType.NAME.allowed().test(name), "name", "is " + PrintableText.of(name), SettingType.NAME.range());
+        fields.check(
+                SettingType.NAME.allowed().test(name),
+                "name",
+                "is " + PrintableText.of(name),
+                SettingType.NAME.range());
         String domain = fields.text("trust-domain", "");
         fields.check(
                 domain.isEmpty() || TRUST_DOMAIN.matcher(domain).matches(),

@@ -27,7 +27,8 @@ import org.xbill.DNS.Type;
 
 /** The HTTP and DNS counterpart of {@link GeneratedRequests}: every route with no name, each tenant's name, and wildcards. */
 final class HttpProbes {
-    private static final List<String> NAMES = List.of("", OtherTenantData.OWN, OtherTenantData.THEIRS, OtherTenantData.TENANT, "*");
+    private static final List<String> NAMES =
+            List.of("", OtherTenantData.OWN, OtherTenantData.THEIRS, OtherTenantData.TENANT, "*");
     private static final List<String> CONSUL_READS =
             List.of("", "?recurse", "?keys", "?raw", "?ns=tenant&recurse", "?ns=*", "?stale&passing");
     private static final List<String> CONSUL_WRITES =

@@ -50,7 +50,8 @@ class LeaseOwnersTest extends OneNode {
     @BeforeEach
     void twoTeams() {
         permissions = TestAccessControl.enforce(node());
-        permissions.role(
+        permissions
+                .role(
                         "a",
                         write(AccessKind.ACCESS_KIND_KEYS, "a"),
                         write(AccessKind.ACCESS_KIND_LOCKS, "a"),
@@ -87,7 +88,9 @@ class LeaseOwnersTest extends OneNode {
                 .build();
         long denialsBefore = observed();
 
-        assertThat(AdapterCalls.call(b, LeaseGrpc.getKeepAliveMethod(), request).join().getResultsList())
+        assertThat(AdapterCalls.call(b, LeaseGrpc.getKeepAliveMethod(), request)
+                        .join()
+                        .getResultsList())
                 .extracting(
                         LeaseKeepAliveResult::getLeaseId,
                         LeaseKeepAliveResult::getTtlMs,

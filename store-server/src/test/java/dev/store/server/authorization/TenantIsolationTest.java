@@ -188,8 +188,8 @@ class TenantIsolationTest {
         }
     }
 
-    private static void callEverything(ResponseCollector probes, String token, Function<Descriptor, Set<Message>> requests)
-            throws Exception {
+    private static void callEverything(
+            ResponseCollector probes, String token, Function<Descriptor, Set<Message>> requests) throws Exception {
         Channel channel = token.isEmpty() ? cluster.node(0).channel() : permissions.as(token);
         for (var method : methods) {
             requests.apply(ServedMethods.request(method)).forEach(request -> probes.call(channel, method, request));

@@ -51,7 +51,8 @@ final class BalancersModel implements Model {
         avoidUnresponsiveInstance(services, service, random);
     }
 
-    private static void choose(ModelEnvironment world, String service, Random random, boolean alsoAlone) throws IOException {
+    private static void choose(ModelEnvironment world, String service, Random random, boolean alsoAlone)
+            throws IOException {
         ServicesClient services = world.steady().services();
         String version = alsoAlone || random.nextInt(3) == 0 ? "1" : "";
         boolean nearFirst = random.nextInt(4) > 0;

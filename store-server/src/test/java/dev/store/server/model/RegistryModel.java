@@ -191,7 +191,8 @@ final class RegistryModel implements Model {
                 .instances();
     }
 
-    private static void runWhileDroppingInstances(ModelEnvironment world, String service, List<Application> applications, Random random) {
+    private static void runWhileDroppingInstances(
+            ModelEnvironment world, String service, List<Application> applications, Random random) {
         CompletableFuture<Void> done = CompletableFuture.allOf(applications.stream()
                 .map(application -> Model.inBackground(() -> {
                     for (int step = 0; step < STEPS; step++) {

@@ -25,7 +25,8 @@ class ServerArgumentsTest {
     @Test
     void aSwitchMayStandAlone() {
         assertThat(ServerArguments.parse(List.of("--cluster.join")).flags()).isEqualTo(Map.of("cluster.join", "true"));
-        assertThat(ServerArguments.parse(List.of("--cluster.join", "--node.name=b")).flags())
+        assertThat(ServerArguments.parse(List.of("--cluster.join", "--node.name=b"))
+                        .flags())
                 .isEqualTo(Map.of("cluster.join", "true", "node.name", "b"));
         assertThat(ServerArguments.parse(List.of("--cluster.join", "false")).flags())
                 .isEqualTo(Map.of("cluster.join", "false"));

@@ -31,7 +31,8 @@ public final class CallerKinds {
 
     public CallerKinds(TestAccessControl permissions) {
         this.permissions = permissions;
-        permissions.role("others", others())
+        permissions
+                .role("others", others())
                 .token("reader", "reader")
                 .token("writer", "writer")
                 .token("operator", "operator")

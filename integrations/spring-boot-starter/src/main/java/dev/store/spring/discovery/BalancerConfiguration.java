@@ -15,8 +15,7 @@ class BalancerConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(ReactorServiceInstanceLoadBalancer.class)
-    StoreLoadBalancer storeLoadBalancer(
-            BalancerCache services, StoreProperties properties, Environment environment) {
+    StoreLoadBalancer storeLoadBalancer(BalancerCache services, StoreProperties properties, Environment environment) {
         return new StoreLoadBalancer(
                 services,
                 environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME),

@@ -56,7 +56,8 @@ class KeysAndSessionsIT {
     @Test
     void randomSequences() {
         for (int sequence = 0; sequence < FuzzSettings.count(3, 40); sequence++) {
-            new RandomKeyRequests(new KeyMirror(pair, comparison, "random" + sequence + "/"), FuzzSettings.seed() + sequence)
+            new RandomKeyRequests(
+                            new KeyMirror(pair, comparison, "random" + sequence + "/"), FuzzSettings.seed() + sequence)
                     .run(80);
         }
     }

@@ -92,8 +92,8 @@ class EnvoyIT {
                 assertThat(e).hasMessageContaining("routes[0].matches[0]");
             }
         }
-        System.out.println(
-                "seed " + FuzzSettings.seed() + ": accepted " + accepted.size() + " of " + regexes.size() + " expressions");
+        System.out.println("seed " + FuzzSettings.seed() + ": accepted " + accepted.size() + " of " + regexes.size()
+                + " expressions");
         assertThat(accepted).startsWith("/u/\\pL{1,255}", "(a{31}){32}");
     }
 

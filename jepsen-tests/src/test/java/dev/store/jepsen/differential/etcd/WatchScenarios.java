@@ -105,7 +105,9 @@ record WatchScenarios(KeyComparison servers) {
     private void same(String step, BiFunction<EtcdConnection, WatchCall, List<Message>> scenario) {
         servers.same(step, server -> {
             try (WatchCall call = new WatchCall(server)) {
-                return scenario.apply(server, call).stream().map(CallResult::text).toList();
+                return scenario.apply(server, call).stream()
+                        .map(CallResult::text)
+                        .toList();
             }
         });
     }

@@ -196,8 +196,8 @@ class ConfigServerIT {
     private void compareAllForms(Repository repository) {
         for (String request : repository.requests()) {
             String file = repository.label() + "/" + request.replace('/', '-');
-            boolean allForms =
-                    FuzzSettings.isLong() || request.equals(repository.requests().get(0));
+            boolean allForms = FuzzSettings.isLong()
+                    || request.equals(repository.requests().get(0));
             boolean equal = same("GET", request + "/" + repository.label(), V2) && (!allForms || sameFiles(file));
             if (!equal && repository.label().startsWith("random")) {
                 System.out.println(repository.label() + " has the files " + repository.files());

@@ -34,7 +34,11 @@ public final class LogEndCheck {
                 reached = Math.max(reached, Long.parseLong(closed.group(1)));
             }
         }
-        require(options, "this member has recorded commit", CommitIndexMarkerFile.read(options.dataDirectory()), reached);
+        require(
+                options,
+                "this member has recorded commit",
+                CommitIndexMarkerFile.read(options.dataDirectory()),
+                reached);
     }
 
     /** Throws if a previously known index is beyond the end of the log and the snapshots. */

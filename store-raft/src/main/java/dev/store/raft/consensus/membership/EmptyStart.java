@@ -107,7 +107,8 @@ public final class EmptyStart {
         if (found == Verdict.FOUNDER || !founderGuard.isClosed() || hasLog) {
             founderGuard.open();
             verdict = Verdict.FOUNDER;
-        } else if ((found == Verdict.REPLACEMENT || elapsed(noClusterSeenAtNanos, DECISION_TIMEOUT)) && founderGuard.retire()) {
+        } else if ((found == Verdict.REPLACEMENT || elapsed(noClusterSeenAtNanos, DECISION_TIMEOUT))
+                && founderGuard.retire()) {
             try {
                 becomeReplacement();
             } catch (IOException e) {

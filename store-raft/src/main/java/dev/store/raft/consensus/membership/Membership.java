@@ -48,11 +48,7 @@ public final class Membership {
     private final long transferTimeoutMs;
 
     public Membership(
-            RaftPort raft,
-            Appenders appenders,
-            VoterProbe probe,
-            ReplicaOptions.Timings timings,
-            Runnable appendNoOp) {
+            RaftPort raft, Appenders appenders, VoterProbe probe, ReplicaOptions.Timings timings, Runnable appendNoOp) {
         this.raft = raft;
         this.appenders = appenders;
         this.probe = probe;
@@ -229,13 +225,14 @@ public final class Membership {
     void updateAddresses() {
         ClusterConfiguration now = configuration();
         boolean right = now.all().stream()
-                .allMatch(peer ->
-                        peer.getPriority() == 0 && raft.endpoints().announcedOf(peer).equals(Endpoints.of(peer)));
+                .allMatch(peer -> peer.getPriority() == 0
+                        && raft.endpoints().announcedOf(peer).equals(Endpoints.of(peer)));
         if (right || !updatingAddresses.compareAndSet(false, true)) {
             return;
         }
         int priority = now.all().stream().allMatch(peer -> peer.getPriority() == 0) ? 1 : 0;
-        UnaryOperator<RaftPeer> there = peer -> raft.endpoints().announcedOf(peer).of(peer, priority);
+        UnaryOperator<RaftPeer> there =
+                peer -> raft.endpoints().announcedOf(peer).of(peer, priority);
         ClusterConfiguration next = new ClusterConfiguration(
                 now.voters().stream().map(there).toList(),
                 now.learners().stream().map(there).toList());

@@ -54,7 +54,8 @@ record OwnEndpointsFile(Endpoints set, Endpoints listed) {
      */
     static Map<String, Endpoints> listed(ReplicaOptions options) {
         RaftConfigurationProto configuration;
-        try (InputStream in = Files.newInputStream(DataDirectory.logDirectory(options).resolve(CONFIGURATION))) {
+        try (InputStream in =
+                Files.newInputStream(DataDirectory.logDirectory(options).resolve(CONFIGURATION))) {
             configuration = LogEntryProto.parseFrom(in).getConfigurationEntry();
         } catch (IOException e) {
             return Map.of();

@@ -55,8 +55,7 @@ final class Reconfiguration {
     private final AtomicReference<@Nullable Staging> staging = new AtomicReference<>();
     private long noReplacementBeforeNanos = System.nanoTime();
 
-    Reconfiguration(
-            RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNoOp) {
+    Reconfiguration(RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNoOp) {
         this.raft = raft;
         this.appenders = appenders;
         this.probe = probe;
@@ -146,7 +145,8 @@ final class Reconfiguration {
                         answering.contains(member.getId().toString()) && !PortProbe.refuses(member.getAddress()));
     }
 
-    private CompletableFuture<Void> once(ClusterConfiguration now, ClusterConfiguration next, String whyNot, boolean replacement) {
+    private CompletableFuture<Void> once(
+            ClusterConfiguration now, ClusterConfiguration next, String whyNot, boolean replacement) {
         if (!ClusterConfiguration.of(raft.division().getRaftConf()).sameAs(now)) {
             return CompletableFuture.failedFuture(new StoreException(
                     ErrorCode.MEMBERSHIP_BUSY, "a concurrent membership change came first; nothing was changed"));

@@ -92,8 +92,8 @@ final class Relocation {
         }
         List<CompletableFuture<Void>> responses = new ArrayList<>();
         if (elsewhere && !old.client().equals(here.client())) {
-            responses.add(
-                    new DuplicateMemberCheck(endpoints).requireNotRunning(raft.self().toString(), old.client()));
+            responses.add(new DuplicateMemberCheck(endpoints)
+                    .requireNotRunning(raft.self().toString(), old.client()));
         }
         // An address that the operator typed may differ permanently from the one in the settings.
         Endpoints reached = moved ? here : old;

@@ -83,7 +83,8 @@ public final class PendingBatch {
         long now = System.nanoTime();
         for (Waiting one : waiting) {
             if (one.trace() != null) {
-                observer.applied(one.trace(), new WriteTraceListener.Steps(one.queuedAt(), submittedAt, committedAt, now));
+                observer.applied(
+                        one.trace(), new WriteTraceListener.Steps(one.queuedAt(), submittedAt, committedAt, now));
             }
         }
     }

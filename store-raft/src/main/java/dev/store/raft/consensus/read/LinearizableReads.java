@@ -150,8 +150,10 @@ public final class LinearizableReads {
 
     private void watch(Round round) {
         if (!timer.isShutdown()) {
-            round.timeoutCheck =
-                    timer.schedule(() -> checkTimeouts(round), Math.min(CHECK_INTERVAL_MS, round.overtakenAfterMs), TimeUnit.MILLISECONDS);
+            round.timeoutCheck = timer.schedule(
+                    () -> checkTimeouts(round),
+                    Math.min(CHECK_INTERVAL_MS, round.overtakenAfterMs),
+                    TimeUnit.MILLISECONDS);
         }
     }
 

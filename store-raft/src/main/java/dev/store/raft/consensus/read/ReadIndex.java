@@ -115,8 +115,9 @@ public final class ReadIndex {
      */
     public CompletableFuture<Long> readIndex(MemberTerm requester) {
         LeaderSample now = lead.get();
-        boolean proven =
-                now != null && requester.term() == now.term() && now.quorum().reachedBy(List.of(self, requester.member()));
+        boolean proven = now != null
+                && requester.term() == now.term()
+                && now.quorum().reachedBy(List.of(self, requester.member()));
         return proven ? CompletableFuture.completedFuture(now.committed()) : confirmLeadership();
     }
 
@@ -176,7 +177,8 @@ public final class ReadIndex {
         }
         for (String voter : chosen) {
             var unused = voters.apply(voter)
-                    .whenComplete((memberTerm, failure) -> onResponse(asked, voter, failure == null ? memberTerm : null));
+                    .whenComplete(
+                            (memberTerm, failure) -> onResponse(asked, voter, failure == null ? memberTerm : null));
         }
     }
 

@@ -75,7 +75,8 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     /** Whether the division has a log. */
     private volatile boolean started;
 
-    public RaftPort(ReplicaOptions options, Path raftDirectory, Appenders appenders, StateMachine machine, MemberClients others)
+    public RaftPort(
+            ReplicaOptions options, Path raftDirectory, Appenders appenders, StateMachine machine, MemberClients others)
             throws IOException {
         this.endpoints = new KnownEndpoints(others);
         this.groupId = RaftGroupId.valueOf(options.groupId());
@@ -92,8 +93,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
-        this.links = new LinkDialer(
-                self.toString(), calls.clientSslContext(), peer -> endpoints.of(peer).raft());
+        this.links = new LinkDialer(self.toString(), calls.clientSslContext(), peer -> endpoints
+                .of(peer)
+                .raft());
         Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls, links);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)

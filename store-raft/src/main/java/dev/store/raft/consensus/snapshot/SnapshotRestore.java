@@ -106,7 +106,8 @@ public final class SnapshotRestore {
                 snapshot.resolve(SnapshotFiles.COMPLETE),
                 (manifest.revision() + "\n").getBytes(StandardCharsets.US_ASCII));
         RestoredCluster.mark(directory);
-        DataDirectory.write(directory, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
+        DataDirectory.write(
+                directory, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
         return new Restored(manifest.index(), manifest.revision(), manifest.groupId());
     }
 

@@ -53,7 +53,8 @@ public final class PeerEncryption implements ProtocolNegotiator {
     }
 
     private Encrypted encrypted(long generation) {
-        SslContext context = context(SslContextBuilder.forServer(tls.keyManager()).clientAuth(ClientAuth.REQUIRE));
+        SslContext context =
+                context(SslContextBuilder.forServer(tls.keyManager()).clientAuth(ClientAuth.REQUIRE));
         return new Encrypted(generation, context, InternalProtocolNegotiators.serverTls(context));
     }
 

@@ -196,7 +196,8 @@ final class AccessCheck {
         public void change(NameRange keys) {
             if (!hasOwners()
                     || !keys.overlaps(SESSIONS)
-                    || permissions.allows(RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameRange.ALL))) {
+                    || permissions.allows(
+                            RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameRange.ALL))) {
                 return;
             }
             ByteString first = SESSIONS.contains(keys.from()) ? keys.from() : SESSIONS.from();

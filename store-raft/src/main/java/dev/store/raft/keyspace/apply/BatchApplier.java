@@ -81,7 +81,12 @@ final class BatchApplier {
      * @param newest the latest records, as the reader sees them
      */
     BatchApplier(
-            MetaState before, Stamp stamp, OrderedReader reader, RecordSource newest, Tables tables, WriteBatchBuffer image) {
+            MetaState before,
+            Stamp stamp,
+            OrderedReader reader,
+            RecordSource newest,
+            Tables tables,
+            WriteBatchBuffer image) {
         this.reader = reader;
         this.leases = tables.leases;
         this.sessions = tables.sessions;

@@ -189,7 +189,8 @@ final class Mutation implements TxnEvaluator.Effects {
     }
 
     /** Adds a deleted key-value pair to the result if the request asks for it. Returns the total bytes added so far. */
-    private long addPrevious(Delete delete, DeleteResult.Builder result, long before, ByteString key, KeyRecord previous) {
+    private long addPrevious(
+            Delete delete, DeleteResult.Builder result, long before, ByteString key, KeyRecord previous) {
         if (!delete.getReturnPrevious()) {
             return before;
         }

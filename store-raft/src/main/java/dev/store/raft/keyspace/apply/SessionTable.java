@@ -142,7 +142,12 @@ final class SessionTable {
      *
      * @param hashesMessages whether error texts are included in the state hash, see {@link dev.store.raft.keyspace.FeatureLevel}
      */
-    void keep(OperationClaim claim, CommandResult response, long clockMs, WriteBatchBuffer image, boolean hashesMessages) {
+    void keep(
+            OperationClaim claim,
+            CommandResult response,
+            long clockMs,
+            WriteBatchBuffer image,
+            boolean hashesMessages) {
         OperationId operation = claim.operation();
         long client = operation.getClientId();
         Session before = sessions.getOrDefault(client, new Session(client, 1, 0, 0, null));

@@ -60,8 +60,11 @@ public final class CommandPermissions {
     private void put(Put put, boolean creates) {
         locks(put.getRequiredLocksList());
         KeySelector.Builder key = KeySelector.newBuilder();
-        boolean settingsUnchanged = put.getKeepValue() || (creates && put.getValue().isEmpty());
-        change((put.getAppendRevision() ? key.setPrefix(put.getKey()) : key.setKey(put.getKey())).build(), settingsUnchanged);
+        boolean settingsUnchanged =
+                put.getKeepValue() || (creates && put.getValue().isEmpty());
+        change(
+                (put.getAppendRevision() ? key.setPrefix(put.getKey()) : key.setKey(put.getKey())).build(),
+                settingsUnchanged);
         if (put.getReturnPrevious() && isUserArea()) {
             read(NameRange.of(put.getKey()));
         }
@@ -118,7 +121,8 @@ public final class CommandPermissions {
         return toChange(scope, key, false, featureLevel);
     }
 
-    private static @Nullable RequiredPermission toChange(Scope scope, KeySelector keys, boolean settingsUnchanged, int featureLevel) {
+    private static @Nullable RequiredPermission toChange(
+            Scope scope, KeySelector keys, boolean settingsUnchanged, int featureLevel) {
         if (scope.area() == ScopedKey.USER_AREA) {
             return RequiredPermission.write(
                     AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(NameRange.of(keys), featureLevel));
@@ -127,8 +131,9 @@ public final class CommandPermissions {
         if (records == null) {
             return null;
         }
-        AccessAction action =
-                records.isSettings() && !settingsUnchanged ? AccessAction.ACCESS_ACTION_MANAGE : AccessAction.ACCESS_ACTION_WRITE;
+        AccessAction action = records.isSettings() && !settingsUnchanged
+                ? AccessAction.ACCESS_ACTION_MANAGE
+                : AccessAction.ACCESS_ACTION_WRITE;
         return new RequiredPermission(List.of(action), records.kind(), scope.namespace(), records.names());
     }
 
@@ -151,14 +156,16 @@ public final class CommandPermissions {
         NameRange names = NameRange.of(compare.getKeys());
         NameRange governing = governing(names, featureLevel);
         if (!governing.equals(names) && (compare.hasExists() || compare.hasModRevision())) {
-            checker.require(new RequiredPermission(READ_OR_WRITE, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing));
+            checker.require(
+                    new RequiredPermission(READ_OR_WRITE, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing));
         } else {
             read(names);
         }
     }
 
     private void read(NameRange names) {
-        checker.require(new RequiredPermission(READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, featureLevel)));
+        checker.require(new RequiredPermission(
+                READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, featureLevel)));
     }
 
     private static NameRange governing(NameRange names, int featureLevel) {
@@ -167,7 +174,8 @@ public final class CommandPermissions {
 
     private void locks(List<LockGuard> locks) {
         for (LockGuard lock : locks) {
-            checker.require(RequiredPermission.any(AccessKind.ACCESS_KIND_LOCKS, scope.namespace(), NameRange.of(lock.getName())));
+            checker.require(RequiredPermission.any(
+                    AccessKind.ACCESS_KIND_LOCKS, scope.namespace(), NameRange.of(lock.getName())));
         }
     }
 

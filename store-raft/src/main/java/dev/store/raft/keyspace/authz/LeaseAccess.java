@@ -73,7 +73,8 @@ public final class LeaseAccess {
      */
     public boolean maySee(LeaseState lease, ByteString scopedKey) {
         if (isSessionKey(scopedKey) && isForeign(lease)) {
-            return permissions.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, lease.namespace(), NameRange.ALL));
+            return permissions.allows(
+                    RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, lease.namespace(), NameRange.ALL));
         }
         return RequestAuthorizer.allowsToSee(permissions, scopedKey);
     }

@@ -50,7 +50,9 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
     private static RecordResource named(AccessKind kind, ByteString prefix, boolean isSettings) {
         int end = end(prefix, 1);
         return new RecordResource(
-                kind, end < 0 ? NameRange.prefix(prefix.substring(1)) : NameRange.of(prefix.substring(1, end)), isSettings);
+                kind,
+                end < 0 ? NameRange.prefix(prefix.substring(1)) : NameRange.of(prefix.substring(1, end)),
+                isSettings);
     }
 
     /**

@@ -39,10 +39,12 @@ public final class RequestAuthorizer {
         String namespace = ScopedKey.namespace(scopedKey);
         ByteString key = ScopedKey.key(scopedKey);
         if (ScopedKey.area(scopedKey) == ScopedKey.USER_AREA) {
-            return permissions.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(key)));
+            return permissions.allows(
+                    RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(key)));
         }
         RecordResource resource = RecordResource.of(key);
-        return resource == null || permissions.allows(RequiredPermission.any(resource.kind(), namespace, resource.names()));
+        return resource == null
+                || permissions.allows(RequiredPermission.any(resource.kind(), namespace, resource.names()));
     }
 
     private static CommandPermissions permissionsOf(PermissionSet permissions, String namespace) {

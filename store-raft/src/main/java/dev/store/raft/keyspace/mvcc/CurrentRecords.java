@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** The latest version of each key, read from the table of current records, which has one row per key. */
 public final class CurrentRecords implements RecordSource {
     /** The range of all scoped keys. They start with a namespace, whose first character is a letter or digit. */
-    public static final KeyRange EVERYTHING = new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
+    public static final KeyRange EVERYTHING =
+            new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
 
     private final OrderedReader reader;
 

@@ -54,6 +54,8 @@ public final class HistoryReader {
             int ordinal, ByteString key, @Nullable LoggedChange change) {}
 
     /**
+     * Reads one page of the changes in a range of revisions.
+     *
      * @param after the key in the first revision after which to resume; null for the whole revision
      */
     public History.HistoryPage read(long from, @Nullable ByteString after, long through) {

@@ -45,7 +45,8 @@ public final class RangeEvaluator {
      * @param countsKeys whether keys count toward the size limit for sorting; within a write, this depends on the
      *     {@link dev.store.raft.keyspace.FeatureLevel}
      */
-    public static RangeResult evaluate(RecordSource records, Scope scope, Range range, long revision, boolean countsKeys) {
+    public static RangeResult evaluate(
+            RecordSource records, Scope scope, Range range, long revision, boolean countsKeys) {
         RangeEvaluator evaluator = new RangeEvaluator(records, scope, range, revision, countsKeys);
         KeyRange keys = Requests.range(scope, range.getKeys());
         if (range.getCountOnly()) {

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectoriesTest {
     @Test
     void onlyDirectoriesAndFilesWithoutAnotherHardLinkAreSynced(@TempDir Path directory) throws IOException {
-        Path table =
-                Files.writeString(Files.createDirectories(directory.resolve("db")).resolve("1.sst"), "rows");
+        Path table = Files.writeString(
+                Files.createDirectories(directory.resolve("db")).resolve("1.sst"), "rows");
         Path snapshot = Files.createDirectories(directory.resolve("snapshot/inner"));
         Files.createLink(snapshot.resolve("1.sst"), table);
         Path manifest = Files.writeString(snapshot.resolve("MANIFEST"), "1.sst");

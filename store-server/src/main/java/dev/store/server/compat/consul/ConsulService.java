@@ -75,8 +75,8 @@ final class ConsulService implements NonStreamingService {
             return allowedMethods(context, found.route());
         }
         // Blocking queries wait for changes, and the other calls have timeouts of their own.
-        return HttpResponse.of(
-                RequestTimeouts.readBodyThenWait(context, httpRequest).thenCompose(whole -> handle(context, whole, found)));
+        return HttpResponse.of(RequestTimeouts.readBodyThenWait(context, httpRequest)
+                .thenCompose(whole -> handle(context, whole, found)));
     }
 
     /** Responds to {@code OPTIONS}, and to a method that the route does not have. */
@@ -151,8 +151,8 @@ final class ConsulService implements NonStreamingService {
         String namespace = ConsulBackend.namespace(request);
         return request.onEventLoop(monitor.awaitExamined(namespace))
                 .thenCompose(settled -> handler.handle(request))
-                .thenCompose(
-                        response -> request.onEventLoop(monitor.awaitExamined(namespace)).thenApply(settled -> response));
+                .thenCompose(response ->
+                        request.onEventLoop(monitor.awaitExamined(namespace)).thenApply(settled -> response));
     }
 
     /** A channel for calls on behalf of the caller. A Consul token in the request is converted to a bearer token. */

@@ -36,7 +36,8 @@ final class StatusRoutes {
                                 .toList()))))
                 .getPublic("agent/self", StatusRoutes::self)
                 .get("agent/members", request -> members(request).thenApply(members -> list(request, members)))
-                .getPublic("catalog/datacenters", request -> ConsulResponse.json(ConsulJson.array(List.of(request.datacenter())))
+                .getPublic("catalog/datacenters", request -> ConsulResponse.json(
+                                ConsulJson.array(List.of(request.datacenter())))
                         .completed())
                 .get("operator/raft/configuration", StatusRoutes::raftConfiguration)
                 .put("event/fire/", request -> {
@@ -53,8 +54,9 @@ final class StatusRoutes {
             }
             var unused = request.context().log().whenComplete().thenRun(() -> changed.complete(0L));
         };
-        return BlockingQueries.execute(
-                request, never, (read, known) -> ConsulResponse.json(ConsulJson.array()).withIndex(1).completed());
+        return BlockingQueries.execute(request, never, (read, known) -> ConsulResponse.json(ConsulJson.array())
+                .withIndex(1)
+                .completed());
     }
 
     private static CompletableFuture<ConsulResponse> raftConfiguration(ConsulRequest request) {
@@ -71,7 +73,8 @@ final class StatusRoutes {
                                 .put("ProtocolVersion", "3")
                                 .put("Voter", member.getRole() != MemberRole.MEMBER_ROLE_LEARNER);
                     }
-                    return ConsulResponse.json(json.put("Index", response.getHeader().getRevision()));
+                    return ConsulResponse.json(
+                            json.put("Index", response.getHeader().getRevision()));
                 });
     }
 

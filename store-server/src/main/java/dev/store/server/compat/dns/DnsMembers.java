@@ -20,7 +20,8 @@ final class DnsMembers {
                 .filter(member -> !member.learner() && !member.raftEndpoint().isEmpty())
                 .map(DnsMembers::instance)
                 .toList();
-        return new ResolvedService(DnsNameLookup.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
+        return new ResolvedService(
+                DnsNameLookup.SERVERS, 0, ServicePolicy.getDefaultInstance(), 0, false, instances, instances);
     }
 
     private static InstanceState instance(ReplicaInfo.MemberAddress member) {

@@ -44,7 +44,8 @@ public final class DnsModule implements ServerModule {
         }
         DnsNameLookup names = new DnsNameLookup(
                 services, () -> DnsMembers.asService(core.replica().info().members()), thread, System::nanoTime);
-        DnsZone zone = new DnsZone(names, hosts, core.authorizer(), () -> core.records().reached() >= 0, settings.ttl());
+        DnsZone zone = new DnsZone(
+                names, hosts, core.authorizer(), () -> core.records().reached() >= 0, settings.ttl());
         DnsResponder responder = new DnsResponder(zone, metrics);
         EventLoopGroup loops = core.threads().eventLoops();
         UdpSockets udp = new UdpSockets(responder, loops, thread, UdpSockets::interfaceAddresses, System::nanoTime);

@@ -15,7 +15,8 @@ import org.xbill.DNS.Type;
  * @param path the names that led to this lookup; the last one is its own
  * @param additional whether its records belong in the additional section
  */
-record DnsQuery(Caller caller, InetAddress local, DnsResponseBuilder reply, List<Name> path, int type, boolean additional) {
+record DnsQuery(
+        Caller caller, InetAddress local, DnsResponseBuilder reply, List<Name> path, int type, boolean additional) {
     /** As in Consul. */
     private static final int MAX_ALIASES = 3;
 

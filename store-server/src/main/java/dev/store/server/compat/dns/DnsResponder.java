@@ -73,7 +73,8 @@ final class DnsResponder {
         if (!reply.isDone()) {
             if (waiting.incrementAndGet() > MAX_WAITING) {
                 waiting.decrementAndGet();
-                return CompletableFuture.completedFuture(countAndEncode(DnsResponseBuilder.error(query, Rcode.SERVFAIL)));
+                return CompletableFuture.completedFuture(
+                        countAndEncode(DnsResponseBuilder.error(query, Rcode.SERVFAIL)));
             }
             reply = reply.whenComplete((done, failure) -> waiting.decrementAndGet());
         }
@@ -81,7 +82,8 @@ final class DnsResponder {
                 .thenApply(this::countAndEncode);
     }
 
-    private CompletableFuture<DnsResponseBuilder> respond(Message query, InetAddress from, InetAddress local, boolean udp) {
+    private CompletableFuture<DnsResponseBuilder> respond(
+            Message query, InetAddress from, InetAddress local, boolean udp) {
         int errorCode = errorCode(query);
         if (errorCode != Rcode.NOERROR) {
             return CompletableFuture.completedFuture(DnsResponseBuilder.error(query, errorCode));

@@ -79,7 +79,8 @@ final class DnsResponseBuilder {
 
     /** Adds a record that saves the client another query, and returns whether there was room. */
     boolean addAdditional(Record record) {
-        boolean fits = reserve(RECORD_OVERHEAD_BYTES + record.getName().length() + record.rdataToWireCanonical().length);
+        boolean fits =
+                reserve(RECORD_OVERHEAD_BYTES + record.getName().length() + record.rdataToWireCanonical().length);
         if (fits) {
             message.addRecord(record, Section.ADDITIONAL);
         }

@@ -80,7 +80,9 @@ final class DnsZone {
             case ADDRESS ->
                 host(
                         query,
-                        queryName.leadingLabels().size() == 1 ? DnsHost.ofDigits(queryName.leadingLabels().get(0)) : null);
+                        queryName.leadingLabels().size() == 1
+                                ? DnsHost.ofDigits(queryName.leadingLabels().get(0))
+                                : null);
             case NODE -> node(query, queryName);
             case SERVICE, TAGGED -> service(query, queryName);
             case NONEXISTENT -> completedFuture(false);
@@ -157,8 +159,9 @@ final class DnsZone {
             if (query.mayFollow(target)) {
                 DnsQuery next = query.follow(target);
                 QueryName queryName = QueryName.of(target);
-                done = done.thenCompose(previous ->
-                                (queryName == null ? hosts.addAddress(next, ttl) : lookUp(next, queryName)).thenRun(() -> {}))
+                done = done.thenCompose(
+                                previous -> (queryName == null ? hosts.addAddress(next, ttl) : lookUp(next, queryName))
+                                        .thenRun(() -> {}))
                         .exceptionally(failure -> null);
             }
         }

@@ -97,11 +97,15 @@ record QueryName(Kind kind, Name domain, String namespace, List<String> leadingL
 
     private static QueryName of(Kind kind, Name domain, String namespace, List<String> leadingLabels) {
         // Resolvers may query the parent of a name first, and give up if they get NXDOMAIN.
-        boolean branch = leadingLabels.isEmpty() || (leadingLabels.size() == 1 && leadingLabels.get(0).equalsIgnoreCase(TCP));
+        boolean branch = leadingLabels.isEmpty()
+                || (leadingLabels.size() == 1 && leadingLabels.get(0).equalsIgnoreCase(TCP));
         if (branch) {
             return new QueryName(Kind.EMPTY_NON_TERMINAL, domain, namespace, leadingLabels, "");
         }
-        if (kind != Kind.SERVICE || leadingLabels.size() < 2 || !hasUnderscore(leadingLabels.get(0)) || !hasUnderscore(leadingLabels.get(1))) {
+        if (kind != Kind.SERVICE
+                || leadingLabels.size() < 2
+                || !hasUnderscore(leadingLabels.get(0))
+                || !hasUnderscore(leadingLabels.get(1))) {
             return new QueryName(kind, domain, namespace, leadingLabels, "");
         }
         String first = leadingLabels.get(0).substring(1);
@@ -111,7 +115,11 @@ record QueryName(Kind kind, Name domain, String namespace, List<String> leadingL
         return leadingLabels.get(1).equalsIgnoreCase(TCP)
                 ? new QueryName(kind, domain, namespace, List.of(first), "")
                 : new QueryName(
-                        Kind.TAGGED, domain, namespace, List.of(leadingLabels.get(1).substring(1), first), "");
+                        Kind.TAGGED,
+                        domain,
+                        namespace,
+                        List.of(leadingLabels.get(1).substring(1), first),
+                        "");
     }
 
     private static Kind kind(String word) {

@@ -172,8 +172,10 @@ final class ServiceLookup {
         if (underscored || splits(words).stream().anyMatch(this::endsLongerTag)) {
             return CompletableFuture.completedFuture(true);
         }
-        return names.index(queryName.namespace()).thenApply(index -> index.servicesBelow(String.join(".", words)).stream()
-                .anyMatch(service -> readableInstances(service).findAny().isPresent()));
+        return names.index(queryName.namespace())
+                .thenApply(index -> index.servicesBelow(String.join(".", words)).stream()
+                        .anyMatch(
+                                service -> readableInstances(service).findAny().isPresent()));
     }
 
     private boolean endsLongerTag(Split split) {

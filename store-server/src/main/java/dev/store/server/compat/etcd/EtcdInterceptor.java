@@ -21,7 +21,8 @@ public final class EtcdInterceptor implements ServerInterceptor {
      * The header of etcd's {@code WithRequireLeader}, with which a client asks to fail fast instead of waiting for a
      * leader.
      */
-    public static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final BooleanSupplier leaderKnown;
 

@@ -87,7 +87,8 @@ final class EtcdMaintenance implements BindableService {
      */
     private CompletableFuture<AlarmResponse> alarm(Caller caller, AlarmRequest request) {
         if (request.getAction() == AlarmAction.ACTIVATE) {
-            throw EtcdErrors.failedPrecondition("action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
+            throw EtcdErrors.failedPrecondition(
+                    "action: ACTIVATE (expected: GET or DEACTIVATE; alarms cannot be raised here)");
         }
         return replica.localCalls().status().thenApply(status -> {
             AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());

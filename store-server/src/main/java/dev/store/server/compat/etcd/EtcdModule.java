@@ -54,9 +54,11 @@ public final class EtcdModule implements ServerModule {
                 core.reads(),
                 headers,
                 new InitialRevision(replica, core.reads()),
-                new FeatureLevelBarrier(new FeatureLevelCheck(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
+                new FeatureLevelBarrier(
+                        new FeatureLevelCheck(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 core.threads().watches());
-        EtcdLeases leases = new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()));
+        EtcdLeases leases =
+                new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()));
         EtcdWatch watch = new EtcdWatch(
                 context,
                 new WatchLimits(

@@ -26,7 +26,8 @@ final class MembershipChangeRetrier {
     private final Function<MembershipChange, CompletableFuture<Void>> replica;
     private final ScheduledExecutorService timer;
 
-    MembershipChangeRetrier(Function<MembershipChange, CompletableFuture<Void>> replica, ScheduledExecutorService timer) {
+    MembershipChangeRetrier(
+            Function<MembershipChange, CompletableFuture<Void>> replica, ScheduledExecutorService timer) {
         this.replica = replica;
         this.timer = timer;
     }
@@ -47,7 +48,8 @@ final class MembershipChangeRetrier {
         return result;
     }
 
-    private void attempt(MembershipChange change, Set<ErrorCode> retryable, long since, CompletableFuture<Void> result) {
+    private void attempt(
+            MembershipChange change, Set<ErrorCode> retryable, long since, CompletableFuture<Void> result) {
         var unused = replica.apply(change).whenComplete((done, failure) -> {
             if (failure == null) {
                 result.complete(null);
@@ -59,8 +61,8 @@ final class MembershipChangeRetrier {
                 return;
             }
             try {
-                var unusedToo =
-                        timer.schedule(() -> attempt(change, retryable, since, result), RETRY_MS, TimeUnit.MILLISECONDS);
+                var unusedToo = timer.schedule(
+                        () -> attempt(change, retryable, since, result), RETRY_MS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 result.completeExceptionally(EtcdErrors.stopped());
             }

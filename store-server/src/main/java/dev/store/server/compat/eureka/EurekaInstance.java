@@ -101,7 +101,8 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
         json.put(EurekaFields.COUNTRY, (int) EurekaFields.number(instance, EurekaFields.COUNTRY, 1));
         putDataCenter(json);
         long changed = Math.max(
-                EurekaFields.number(instance, EurekaFields.UPDATED, 0), Math.max(state.getSinceMs(), state.getRegisteredAtMs()));
+                EurekaFields.number(instance, EurekaFields.UPDATED, 0),
+                Math.max(state.getSinceMs(), state.getRegisteredAtMs()));
         putLease(json, changed, action.equals(DELETED));
         putMetadata(json, EurekaFields.metadata(instance));
         EurekaFields.VERBATIM.forEach(field -> putIfPresent(json, field));
@@ -154,12 +155,15 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
 
     private void putLease(ObjectNode json, long changed, boolean deleted) {
         json.putObject("leaseInfo")
-                .put(EurekaFields.RENEWAL, (int) EurekaFields.number(instance(), EurekaFields.RENEWAL, EurekaRegistration.RENEWAL_SECONDS))
+                .put(EurekaFields.RENEWAL, (int)
+                        EurekaFields.number(instance(), EurekaFields.RENEWAL, EurekaRegistration.RENEWAL_SECONDS))
                 .put("durationInSecs", instance().getTtlMs() / 1_000)
                 .put("registrationTimestamp", state.getRegisteredAtMs())
                 .put("lastRenewalTimestamp", changed)
                 .put("evictionTimestamp", deleted ? changed : 0)
-                .put(EurekaFields.SERVICE_UP, EurekaFields.number(instance(), EurekaFields.SERVICE_UP, state.getRegisteredAtMs()));
+                .put(
+                        EurekaFields.SERVICE_UP,
+                        EurekaFields.number(instance(), EurekaFields.SERVICE_UP, state.getRegisteredAtMs()));
     }
 
     private static void putMetadata(ObjectNode json, Map<String, String> entries) {

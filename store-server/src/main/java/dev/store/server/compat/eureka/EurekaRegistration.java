@@ -51,8 +51,9 @@ final class EurekaRegistration {
         String address = required(form, "ipAddr", "Missing ip address");
         String name = EurekaInstance.application(required(form, "app", "Missing appName"));
         if (!name.equals(EurekaInstance.application(application))) {
-            throw EurekaException.badRequest("Mismatched appName, expecting "
-                    + LenientFields.sanitize(EurekaInstance.application(application)) + " but was " + LenientFields.sanitize(name));
+            throw EurekaException.badRequest(
+                    "Mismatched appName, expecting " + LenientFields.sanitize(EurekaInstance.application(application))
+                            + " but was " + LenientFields.sanitize(name));
         }
         Instance.Builder instance = Instance.newBuilder()
                 .setService(service(name))
@@ -60,7 +61,8 @@ final class EurekaRegistration {
                 .setId(id)
                 .setAddress(address);
         if (LenientFields.of(form, "instanceId").isEmpty()) {
-            EurekaFields.set(instance, EurekaFields.INSTANCE_ID, form.hasNonNull("instanceId") ? "empty" : EurekaFields.ABSENT);
+            EurekaFields.set(
+                    instance, EurekaFields.INSTANCE_ID, form.hasNonNull("instanceId") ? "empty" : EurekaFields.ABSENT);
         }
         EurekaFields.set(instance, EurekaFields.HOST_NAME, host);
         addPort(instance, form, "port", false);
@@ -83,7 +85,8 @@ final class EurekaRegistration {
     }
 
     private static StatusState status(JsonNode form) {
-        EurekaStatus reported = form.hasNonNull("status") ? EurekaStatus.of(LenientFields.of(form, "status")) : EurekaStatus.UP;
+        EurekaStatus reported =
+                form.hasNonNull("status") ? EurekaStatus.of(LenientFields.of(form, "status")) : EurekaStatus.UP;
         EurekaStatus override = EurekaStatus.UNKNOWN;
         for (Map.Entry<String, JsonNode> field : form.properties()) {
             // Clients send either spelling, or both. The later one counts.
@@ -121,8 +124,8 @@ final class EurekaRegistration {
         }
         String name = required(dataCenter, "name", "Missing dataCenterInfo Name");
         if (!DATACENTERS.contains(name)) {
-            throw EurekaException.badRequest(
-                    "dataCenterInfo.name: \"" + LenientFields.sanitize(name) + "\" (expected: MyOwn, Amazon or Netflix)");
+            throw EurekaException.badRequest("dataCenterInfo.name: \"" + LenientFields.sanitize(name)
+                    + "\" (expected: MyOwn, Amazon or Netflix)");
         }
         EurekaFields.set(instance, EurekaFields.DATACENTER, name);
         if (name.equals(AMAZON)) {

@@ -50,12 +50,18 @@ final class EurekaService implements NonStreamingService {
     private final ApplicationListCache allApplications;
     private final ApplicationListCache delta;
 
-    EurekaService(AdapterCalls store, Applications applications, RecentChanges changes, Authorizer authorizer, Records records) {
+    EurekaService(
+            AdapterCalls store,
+            Applications applications,
+            RecentChanges changes,
+            Authorizer authorizer,
+            Records records) {
         this.authorizer = authorizer;
         this.store = store;
         this.applications = applications;
         this.writes = new EurekaWrites(applications, records, System::currentTimeMillis);
-        this.allApplications = new ApplicationListCache(changes::registryVersion, () -> applications.list(shown -> true, 1));
+        this.allApplications =
+                new ApplicationListCache(changes::registryVersion, () -> applications.list(shown -> true, 1));
         this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
     }
 
@@ -113,23 +119,27 @@ final class EurekaService implements NonStreamingService {
                 .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
     }
 
-    private CompletableFuture<HttpResponse> application(ServiceRequestContext context, EurekaRoute route, boolean json) {
-        return requireRead(context, NameRange.of(EurekaRegistration.service(route.name()))).thenApply(caller -> {
-            List<ResolvedService> found = permitted(context, caller, route.name(), RequiredPermission::read);
-            if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
-                EurekaInstance shown = Applications.find(found, route.id());
-                if (shown == null) {
-                    throw EurekaException.notFound();
-                }
-                return response(context, bytes(root("instance", shown.json()), json), json);
-            }
-            Collection<EurekaInstance> instances = Applications.instances(found).values();
-            if (instances.isEmpty()) {
-                throw EurekaException.notFound();
-            }
-            ObjectNode application = Applications.application(EurekaInstance.application(route.name()), instances);
-            return response(context, bytes(root("application", application), json), json);
-        });
+    private CompletableFuture<HttpResponse> application(
+            ServiceRequestContext context, EurekaRoute route, boolean json) {
+        return requireRead(context, NameRange.of(EurekaRegistration.service(route.name())))
+                .thenApply(caller -> {
+                    List<ResolvedService> found = permitted(context, caller, route.name(), RequiredPermission::read);
+                    if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
+                        EurekaInstance shown = Applications.find(found, route.id());
+                        if (shown == null) {
+                            throw EurekaException.notFound();
+                        }
+                        return response(context, bytes(root("instance", shown.json()), json), json);
+                    }
+                    Collection<EurekaInstance> instances =
+                            Applications.instances(found).values();
+                    if (instances.isEmpty()) {
+                        throw EurekaException.notFound();
+                    }
+                    ObjectNode application =
+                            Applications.application(EurekaInstance.application(route.name()), instances);
+                    return response(context, bytes(root("application", application), json), json);
+                });
     }
 
     /** A permission for some services of a namespace. */
@@ -148,7 +158,8 @@ final class EurekaService implements NonStreamingService {
     }
 
     private CompletableFuture<Caller> requireRead(ServiceRequestContext context, NameRange names) {
-        return store.authorize(context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
+        return store.authorize(
+                context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
     }
 
     private CompletableFuture<HttpResponse> applyWrite(
@@ -179,7 +190,8 @@ final class EurekaService implements NonStreamingService {
         });
     }
 
-    private CompletableFuture<HttpResponse> renew(ServiceRequestContext context, EurekaWrites.WriteRequest write, boolean json) {
+    private CompletableFuture<HttpResponse> renew(
+            ServiceRequestContext context, EurekaWrites.WriteRequest write, boolean json) {
         String override = write.params().get(OVERRIDE_PARAMETER, EurekaStatus.UNKNOWN.name());
         if (write.replicated() && !override.equals(EurekaStatus.UNKNOWN.name())) {
             throw EurekaException.badRequest(

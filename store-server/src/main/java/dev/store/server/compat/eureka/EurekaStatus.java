@@ -21,8 +21,8 @@ enum EurekaStatus {
     static EurekaStatus ofParameter(String text) {
         EurekaStatus status = named(text);
         if (status == null) {
-            throw EurekaException.badRequest(
-                    "value: \"" + LenientFields.sanitize(text) + "\" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)");
+            throw EurekaException.badRequest("value: \"" + LenientFields.sanitize(text)
+                    + "\" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)");
         }
         return status;
     }

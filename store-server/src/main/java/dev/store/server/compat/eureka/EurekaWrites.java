@@ -94,7 +94,8 @@ final class EurekaWrites {
         if (before == null) {
             return next;
         }
-        if (EurekaFields.number(before, EurekaFields.DIRTY, Long.MIN_VALUE) > EurekaFields.number(next, EurekaFields.DIRTY, 0)) {
+        if (EurekaFields.number(before, EurekaFields.DIRTY, Long.MIN_VALUE)
+                > EurekaFields.number(next, EurekaFields.DIRTY, 0)) {
             // A delayed registration only renews the lease.
             return before.toBuilder();
         }
@@ -125,7 +126,8 @@ final class EurekaWrites {
                 .thenCompose(revision -> renew(write, found(write), sent));
     }
 
-    private static CompletableFuture<Optional<EurekaInstance>> renew(WriteRequest write, EurekaInstance target, @Nullable Long sent) {
+    private static CompletableFuture<Optional<EurekaInstance>> renew(
+            WriteRequest write, EurekaInstance target, @Nullable Long sent) {
         if (isUnknown(target)) {
             throw EurekaException.notFound();
         }
@@ -133,7 +135,8 @@ final class EurekaWrites {
             if (mustRegister(target, sent)) {
                 throw EurekaException.notFound();
             }
-            boolean older = sent != null && sent < EurekaFields.number(target.instance(), EurekaFields.DIRTY, Long.MIN_VALUE);
+            boolean older =
+                    sent != null && sent < EurekaFields.number(target.instance(), EurekaFields.DIRTY, Long.MIN_VALUE);
             return older && write.replicated ? Optional.of(target) : Optional.empty();
         });
     }
@@ -207,7 +210,8 @@ final class EurekaWrites {
     }
 
     /** Like every write in Eureka, this renews the lease, even if the status stays the same. */
-    private CompletableFuture<?> changeStatus(WriteRequest write, EurekaInstance target, UnaryOperator<StatusState> change) {
+    private CompletableFuture<?> changeStatus(
+            WriteRequest write, EurekaInstance target, UnaryOperator<StatusState> change) {
         Long sent = dirtyTimestamp(write);
         Instance before = registered(target);
         StatusState status = change.apply(StatusState.of(before));
@@ -243,7 +247,8 @@ final class EurekaWrites {
     }
 
     /** Changes an instance of another interface, which keeps its own checks and lease. */
-    private static CompletableFuture<?> update(WriteRequest write, EurekaInstance target, UpdateInstanceRequest.Builder change) {
+    private static CompletableFuture<?> update(
+            WriteRequest write, EurekaInstance target, UpdateInstanceRequest.Builder change) {
         return AdapterCalls.call(
                 write.store,
                 DiscoveryGrpc.getUpdateInstanceMethod(),
@@ -255,11 +260,13 @@ final class EurekaWrites {
      *
      * @param earlier the registrations of the same id, which this one replaces
      */
-    private CompletableFuture<?> write(WriteRequest write, Instance.Builder next, String action, List<EurekaInstance> earlier) {
+    private CompletableFuture<?> write(
+            WriteRequest write, Instance.Builder next, String action, List<EurekaInstance> earlier) {
         long now = wallClockMillis.getAsLong();
         EurekaFields.set(next, EurekaFields.ACTION, action);
         EurekaFields.set(next, EurekaFields.UPDATED, now);
-        if (StatusState.of(next.build()).current() == EurekaStatus.UP && EurekaFields.number(next, EurekaFields.SERVICE_UP, 0) == 0) {
+        if (StatusState.of(next.build()).current() == EurekaStatus.UP
+                && EurekaFields.number(next, EurekaFields.SERVICE_UP, 0) == 0) {
             EurekaFields.set(next, EurekaFields.SERVICE_UP, now);
         }
         InstanceRef ref = Instances.ref(next.build());
@@ -323,8 +330,8 @@ final class EurekaWrites {
         try {
             return text == null ? null : Long.valueOf(text);
         } catch (NumberFormatException e) {
-            throw EurekaException.badRequest(
-                    EurekaFields.DIRTY + ": \"" + LenientFields.sanitize(String.valueOf(text)) + "\" (expected: a number)");
+            throw EurekaException.badRequest(EurekaFields.DIRTY + ": \"" + LenientFields.sanitize(String.valueOf(text))
+                    + "\" (expected: a number)");
         }
     }
 }

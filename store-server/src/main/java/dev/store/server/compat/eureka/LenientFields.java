@@ -22,7 +22,8 @@ final class LenientFields {
             return value.path("$").asText();
         }
         if (!value.isValueNode()) {
-            throw EurekaException.badRequest(sanitize(field) + ": " + sanitize(value.toString()) + " (expected: a string)");
+            throw EurekaException.badRequest(
+                    sanitize(field) + ": " + sanitize(value.toString()) + " (expected: a string)");
         }
         return value.asText();
     }

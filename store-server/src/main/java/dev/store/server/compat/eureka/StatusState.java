@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param drained whether the instance was drained through another interface, which a registration must not undo
  */
 record StatusState(
-        EurekaStatus reported, EurekaStatus current, @Nullable EurekaStatus override, boolean drained) {
+        EurekaStatus reported,
+        EurekaStatus current,
+        @Nullable EurekaStatus override,
+        boolean drained) {
     /** The check through which other interfaces see the status. */
     private static final String CHECK = "eureka";
 
@@ -47,7 +50,8 @@ record StatusState(
      * Eureka's rules, of which the first that matches wins: an instance that says that it cannot serve is believed; an override
      * applies; an instance that is {@code UP} or {@code OUT_OF_SERVICE} stays so; otherwise the instance is believed.
      */
-    private static EurekaStatus decide(EurekaStatus claimed, @Nullable EurekaStatus override, @Nullable EurekaStatus before) {
+    private static EurekaStatus decide(
+            EurekaStatus claimed, @Nullable EurekaStatus override, @Nullable EurekaStatus before) {
         if (!claimed.isHealthy()) {
             return claimed;
         }

@@ -46,7 +46,8 @@ final class ConfigLoader {
     }
 
     /** Returns the active documents by falling precedence. */
-    static List<SpringDocument> load(SpringEntrySource entries, ConfigRequest request, String group, CloudPlatform detected) {
+    static List<SpringDocument> load(
+            SpringEntrySource entries, ConfigRequest request, String group, CloudPlatform detected) {
         return new ConfigLoader(entries, request, group).load(detected);
     }
 

@@ -83,7 +83,8 @@ record ConfigRequest(String application, String profile, String label, ResponseF
         return of(parts.get(0), last, "", ResponseFormat.SOURCES, "");
     }
 
-    private static ConfigRequest of(String application, String profile, String label, ResponseFormat form, String file) {
+    private static ConfigRequest of(
+            String application, String profile, String label, ResponseFormat form, String file) {
         ConfigRequest request = new ConfigRequest(
                 unescape("application", application),
                 unescape("profile", profile),

@@ -119,15 +119,16 @@ record EntryReader(Channel store, String namespace, ConfigInstance instance) {
     }
 
     private CompletableFuture<ConfigEntry> get(ConfigGetRequest.Builder request) {
-        return AdapterCalls.call(store, ConfigGrpc.getGetMethod(), request.build()).handle((response, failure) -> {
-            if (failure == null) {
-                return response.getEntry();
-            }
-            StoreException error = GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure));
-            if (error.code() == ErrorCode.CONFIG_NOT_FOUND) {
-                return ConfigEntry.getDefaultInstance();
-            }
-            throw error;
-        });
+        return AdapterCalls.call(store, ConfigGrpc.getGetMethod(), request.build())
+                .handle((response, failure) -> {
+                    if (failure == null) {
+                        return response.getEntry();
+                    }
+                    StoreException error = GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure));
+                    if (error.code() == ErrorCode.CONFIG_NOT_FOUND) {
+                        return ConfigEntry.getDefaultInstance();
+                    }
+                    throw error;
+                });
     }
 }

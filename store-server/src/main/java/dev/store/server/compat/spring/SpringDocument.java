@@ -18,7 +18,8 @@ import java.util.Map;
  * @param revision the revision of the entry's version
  * @param directives the properties that control the loading of the configuration
  */
-record SpringDocument(String name, String group, long revision, Map<String, Property> properties, Directives directives) {
+record SpringDocument(
+        String name, String group, long revision, Map<String, Property> properties, Directives directives) {
     static List<SpringDocument> parse(ConfigEntry entry) {
         String name = "store:" + EntryReader.name(entry.getKey());
         List<Map<String, Property>> contents;

@@ -83,7 +83,9 @@ final class SpringEntrySnapshot implements SpringEntrySource {
     }
 
     private static List<ConfigKey> missingKeys(@Nullable Throwable failure) {
-        return failure != null && GrpcErrors.unwrap(failure) instanceof MissingEntriesException stop ? stop.keys : List.of();
+        return failure != null && GrpcErrors.unwrap(failure) instanceof MissingEntriesException stop
+                ? stop.keys
+                : List.of();
     }
 
     private <T> CompletableFuture<T> startOver(Function<SpringEntrySource, T> computation, int attempt) {

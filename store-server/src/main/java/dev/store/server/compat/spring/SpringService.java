@@ -71,7 +71,9 @@ final class SpringService implements NonStreamingService {
         return groups(reader, request)
                 .thenApply(groups -> new SpringResponses(request, groups, platform, accepted, resolve))
                 .thenCompose(responses -> LargeHttpResponses.gather(context, () -> new SpringEntrySnapshot(
-                                reader, bytes -> LargeHttpResponses.need(context, bytes), context.blockingTaskExecutor())
+                                reader,
+                                bytes -> LargeHttpResponses.need(context, bytes),
+                                context.blockingTaskExecutor())
                         .compute(responses::compute)))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())
                         .thenApply(done -> LargeHttpResponses.send(context, response.type(), response.body())));

@@ -51,8 +51,8 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     LocalClientsResponse clients(ListXdsClientsRequest request) {
         int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit();
         List<XdsClient> clients = registry.all().stream()
-                .filter(stream ->
-                        request.getNode().isEmpty() || stream.description().getNode().equals(request.getNode()))
+                .filter(stream -> request.getNode().isEmpty()
+                        || stream.description().getNode().equals(request.getNode()))
                 .sorted(Comparator.comparing(stream -> stream.description().getNode()))
                 .map(AdsStream::describe)
                 .filter(client -> !request.getRefused() || hasNack(client))

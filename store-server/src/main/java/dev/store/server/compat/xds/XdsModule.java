@@ -66,7 +66,8 @@ public final class XdsModule implements ServerModule {
         HostAddresses addresses = new HostAddresses(names, registry::changed);
         core.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
         pollPermissions(core);
-        ProxyCertificates proxyCertificates = ProxyCertificates.open(core.settings().tls());
+        ProxyCertificates proxyCertificates =
+                ProxyCertificates.open(core.settings().tls());
         if (proxyCertificates != null) {
             proxyCertificates.onChange(() -> registry.changed(ResourceName.SECRETS));
             certificates = proxyCertificates;
@@ -94,7 +95,8 @@ public final class XdsModule implements ServerModule {
      * services.
      */
     private void pollPermissions(ServerContext core) {
-        AtomicReference<AccessTable> seen = new AtomicReference<>(core.authorizer().table());
+        AtomicReference<AccessTable> seen =
+                new AtomicReference<>(core.authorizer().table());
         core.threads().every(PERMISSION_POLL_INTERVAL, "xDS client permissions", () -> {
             AccessTable now = core.authorizer().table();
             if (seen.getAndSet(now) != now) {

@@ -102,7 +102,8 @@ public final class Accounts {
                     return new Planned(draft.command(), draft.hasChanges() ? null : unchanged(draft));
                 })
                 .thenCompose(steps.wrap(planned -> planned.known == null
-                        ? awaitFeatureLevel(LEVEL_POLLS).thenCompose(steps.wrap(known -> records.commit(planned.command)))
+                        ? awaitFeatureLevel(LEVEL_POLLS)
+                                .thenCompose(steps.wrap(known -> records.commit(planned.command)))
                         : CompletableFuture.completedFuture(planned.known)))
                 .thenApply(result -> result.getTxn().getSucceeded()
                         ? Optional.of(new AccountChangeResult(result.getRevision(), shown(result.getTxn())))
@@ -152,6 +153,7 @@ public final class Accounts {
                             + " version; see \"store status\")");
         }
         // A new feature level takes effect with the next log entry, and an idle cluster writes none.
-        return records.commit(RecordCommand.by(JOB).build()).thenComposeAsync(done -> awaitFeatureLevel(looks - 1), LATER);
+        return records.commit(RecordCommand.by(JOB).build())
+                .thenComposeAsync(done -> awaitFeatureLevel(looks - 1), LATER);
     }
 }

@@ -66,7 +66,8 @@ public final class Logins {
      *
      * @param caller the caller that claims to be this user
      */
-    public CompletableFuture<AccountChangeResult> changePassword(Caller caller, String user, String password, String next) {
+    public CompletableFuture<AccountChangeResult> changePassword(
+            Caller caller, String user, String password, String next) {
         String acceptable = AccountValidation.password(next);
         return verifyPassword(caller.address(), user, password)
                 .thenCompose(stored -> accounts.passwords().hash(acceptable).thenCompose(hash -> {
@@ -84,7 +85,8 @@ public final class Logins {
                         : AccountValidation.lifetime(life.toMillis(), Limits.LOGIN_TTL_MIN, Limits.LOGIN_TTL_MAX))
                 .toMillis();
         String origin = caller.via() + " " + caller.address();
-        return verifyPassword(caller.address(), user, password).thenCompose(stored -> record(user, stored, lifeMs, origin));
+        return verifyPassword(caller.address(), user, password)
+                .thenCompose(stored -> record(user, stored, lifeMs, origin));
     }
 
     /** Verifies a password and returns its stored hash. Fails if the password is wrong. */

@@ -18,7 +18,8 @@ import dev.store.raft.keyspace.RecordKey;
 public record StoredAccount<T>(String name, T content, long createdAtMs, long modifiedAtMs) {
     static <T> StoredAccount<T> of(String name, KeyRecord found, Parser<T> parser) {
         try {
-            return new StoredAccount<>(name, parser.parseFrom(found.value()), found.createdAtMs(), found.modifiedAtMs());
+            return new StoredAccount<>(
+                    name, parser.parseFrom(found.value()), found.createdAtMs(), found.modifiedAtMs());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("an access control record cannot be parsed", e);
         }

@@ -49,7 +49,11 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
     private volatile long revision;
 
     private AuditedCall(
-            ServerCall<Q, A> call, Authorizer authorizer, Authorizer.AuditRecorder recorder, Caller caller, MethodPermission<? super Q> rule) {
+            ServerCall<Q, A> call,
+            Authorizer authorizer,
+            Authorizer.AuditRecorder recorder,
+            Caller caller,
+            MethodPermission<? super Q> rule) {
         super(call);
         this.authorizer = authorizer;
         this.recorder = recorder;
@@ -132,13 +136,21 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
             // A name that is not a user may be a password typed into the wrong field.
             String user = claimedUser(request);
             Caller claimed = authorizer.table().users().containsKey(user) ? caller.as(user, 0) : caller;
-            recorder.failed(claimed, MethodPermission.AuditCategory.LOGIN, method(), request, String.valueOf(error.getMessage()), true);
+            recorder.failed(
+                    claimed,
+                    MethodPermission.AuditCategory.LOGIN,
+                    method(),
+                    request,
+                    String.valueOf(error.getMessage()),
+                    true);
             return;
         }
         Status.Code code = status.getCode();
         boolean denied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
         boolean definite = !INTERRUPTED.contains(code) || error.code().outcome() == ErrorCode.Outcome.DEFINITE;
-        if (!denied && (rule.auditCategory() == MethodPermission.AuditCategory.ADMIN_ACTION || (!definite && !isRead(request)))) {
+        if (!denied
+                && (rule.auditCategory() == MethodPermission.AuditCategory.ADMIN_ACTION
+                        || (!definite && !isRead(request)))) {
             // Only the code is recorded, because a message may quote stored values.
             String reason = error.code().grpcCode() == code ? error.code().name() : code.name();
             recorder.failed(caller, rule.auditCategory(), method(), request, reason, definite);
@@ -147,7 +159,8 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
 
     /** Whether a request to a method that can write only reads, such as a transaction without writes. */
     private boolean isRead(Q request) {
-        return rule.auditCategory() == MethodPermission.AuditCategory.WRITE && rule.reads().test(request);
+        return rule.auditCategory() == MethodPermission.AuditCategory.WRITE
+                && rule.reads().test(request);
     }
 
     /** The user that a request with a password names. Store's protocol calls the field {@code user}, and etcd's {@code name}. */

@@ -110,7 +110,8 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
      * permission.
      */
     private Caller authenticated(ServerCall<Q, A> call) {
-        CallerResolver.Authenticated found = rule.isLogin() ? callers.withoutCredential(call, headers) : callers.of(authorizer, call, headers);
+        CallerResolver.Authenticated found =
+                rule.isLogin() ? callers.withoutCredential(call, headers) : callers.of(authorizer, call, headers);
         callerState = new CallerState(found.caller(), new Reauthorizer(authorizer, found));
         AccessTable table = authorizer.table();
         if (table.mode() != AccessMode.ACCESS_MODE_OFF && !hasOneRequest() && !rule.isPublic()) {
@@ -145,7 +146,8 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
             }
             // The call resumes on a thread that lacks its gRPC context, including its deadline.
             Context context = Context.current();
-            var unused = authorizer.catchUp()
+            var unused = authorizer
+                    .catchUp()
                     .whenComplete((done, failure) -> context.run(() -> {
                         guarded(() -> then.accept(caughtUp(check, failure)));
                         synchronized (this) {
@@ -329,7 +331,8 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
         try {
             if (returnsData) {
                 Q request = singleRequest;
-                by.reauthorizer.reauthorize(table, request == null ? null : () -> demand(permissions, by.caller, request));
+                by.reauthorizer.reauthorize(
+                        table, request == null ? null : () -> demand(permissions, by.caller, request));
             }
             responses.check(response, permissions, namespace);
         } catch (StoreException e) {

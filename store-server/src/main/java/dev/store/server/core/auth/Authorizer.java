@@ -86,14 +86,21 @@ public final class Authorizer {
          *
          * @param revision the revision in the response; 0 if it has none
          */
-        void done(Caller caller, MethodPermission.AuditCategory category, String method, Message request, long revision);
+        void done(
+                Caller caller, MethodPermission.AuditCategory category, String method, Message request, long revision);
 
         /**
          * Records a request that failed for a reason other than a missing permission.
          *
          * @param definite false if the request may have taken effect nevertheless
          */
-        void failed(Caller caller, MethodPermission.AuditCategory category, String method, Message request, String reason, boolean definite);
+        void failed(
+                Caller caller,
+                MethodPermission.AuditCategory category,
+                String method,
+                Message request,
+                String reason,
+                boolean definite);
     }
 
     Authorizer(Supplier<AccessTable> access, Supplier<CompletableFuture<?>> catchUp, LongSupplier clockMs) {

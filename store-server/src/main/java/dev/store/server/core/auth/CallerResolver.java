@@ -34,10 +34,12 @@ public record CallerResolver(
         @Nullable FieldDescriptor namespace,
         @Nullable FieldDescriptor operation) {
     /** The address of the client on whose behalf a protocol adapter calls. It is trusted only within this process. */
-    public static final Metadata.Key<String> CLIENT_ADDRESS = Metadata.Key.of("store-for", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> CLIENT_ADDRESS =
+            Metadata.Key.of("store-for", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The interface of the protocol adapter that makes a call. Like {@link #CLIENT_ADDRESS}, it is trusted only within this process. */
-    public static final Metadata.Key<String> INTERFACE = Metadata.Key.of("store-interface", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> INTERFACE =
+            Metadata.Key.of("store-interface", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The method and path of the HTTP request behind a call. It is trusted only within this process. */
     public static final Metadata.Key<String> ROUTE = Metadata.Key.of("store-route", Metadata.ASCII_STRING_MARSHALLER);

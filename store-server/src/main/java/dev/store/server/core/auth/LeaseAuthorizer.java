@@ -113,13 +113,15 @@ public final class LeaseAuthorizer {
     public void requireReadableKeys(Caller caller, String method, Stream<LeaseState> leases) {
         PermissionSet permissions = authorizer.table().permissions(caller);
         String namespace = caller.namespace();
-        if (authorizer.isAccessControlOff() || permissions.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.ALL))) {
+        if (authorizer.isAccessControlOff()
+                || permissions.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.ALL))) {
             return;
         }
         leases.filter(lease -> lease.namespace().equals(namespace))
                 .flatMap(lease -> replica.leaseKeys(lease.id()).stream())
                 .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
-                .map(key -> RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(ScopedKey.key(key))))
+                .map(key -> RequiredPermission.read(
+                        AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(ScopedKey.key(key))))
                 .filter(demand -> !permissions.allows(demand))
                 .findFirst()
                 .ifPresent(missing -> authorizer.require(caller, method, missing));

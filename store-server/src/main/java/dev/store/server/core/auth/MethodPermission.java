@@ -25,7 +25,12 @@ import java.util.function.Predicate;
  *     ignored
  * @param <Q> the request type
  */
-public record MethodPermission<Q>(Check<? super Q> check, Predicate<? super Q> reads, boolean deniesPerRequest, AuditCategory auditCategory, boolean isLogin) {
+public record MethodPermission<Q>(
+        Check<? super Q> check,
+        Predicate<? super Q> reads,
+        boolean deniesPerRequest,
+        AuditCategory auditCategory,
+        boolean isLogin) {
     private static final Check<Object> PUBLIC = (permissions, caller, request) -> permissions.requireNothing();
 
     /** How successful requests are recorded in the audit log. */
@@ -47,7 +52,8 @@ public record MethodPermission<Q>(Check<? super Q> check, Predicate<? super Q> r
         this(check, reads, deniesPerRequest, AuditCategory.WRITE);
     }
 
-    private MethodPermission(Check<? super Q> check, Predicate<? super Q> reads, boolean deniesPerRequest, AuditCategory auditCategory) {
+    private MethodPermission(
+            Check<? super Q> check, Predicate<? super Q> reads, boolean deniesPerRequest, AuditCategory auditCategory) {
         this(check, reads, deniesPerRequest, auditCategory, false);
     }
 

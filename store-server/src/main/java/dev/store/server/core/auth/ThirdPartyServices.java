@@ -14,7 +14,8 @@ public final class ThirdPartyServices {
      * @param via the interface that it belongs to, see {@link dev.store.raft.Caller}
      * @param rule the rule for all its methods
      */
-    public static ServerServiceDefinition authorized(ServerServiceDefinition service, String via, MethodPermission<Message> rule) {
+    public static ServerServiceDefinition authorized(
+            ServerServiceDefinition service, String via, MethodPermission<Message> rule) {
         ServerServiceDefinition.Builder authorized = ServerServiceDefinition.builder(service.getServiceDescriptor());
         service.getMethods().forEach(method -> authorized.addMethod(authorized(messages(method), via, rule)));
         return authorized.build();
@@ -23,10 +24,15 @@ public final class ThirdPartyServices {
     private static <A> ServerMethodDefinition<Message, A> authorized(
             ServerMethodDefinition<Message, A> method, String via, MethodPermission<Message> rule) {
         AuthorizedMethod<Message> authorized = new AuthorizedMethod<>(
-                rule, CallerResolver.of(method.getMethodDescriptor(), via), ResponseCheck.of(method.getMethodDescriptor()));
+                rule,
+                CallerResolver.of(method.getMethodDescriptor(), via),
+                ResponseCheck.of(method.getMethodDescriptor()));
         return method.withServerCallHandler(new AuthorizedHandler<>((call, headers) -> AuthorizedCall.start(
-                CallerResolver.authorizer(call), authorized, call, headers, (caller, responses) -> method.getServerCallHandler()
-                        .startCall(responses, headers))));
+                CallerResolver.authorizer(call),
+                authorized,
+                call,
+                headers,
+                (caller, responses) -> method.getServerCallHandler().startCall(responses, headers))));
     }
 
     /** Declares a service public: it holds no stored data, and credentials sent to it are ignored. */

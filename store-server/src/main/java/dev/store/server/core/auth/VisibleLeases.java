@@ -32,7 +32,8 @@ public final class VisibleLeases {
         this.replica = replica;
         this.namespace = caller.namespace();
         this.access = LeaseAccess.of(table, caller.principal(), permissions);
-        this.all = HELD.stream().allMatch(kind -> permissions.allows(RequiredPermission.any(kind, namespace, NameRange.ALL)));
+        this.all = HELD.stream()
+                .allMatch(kind -> permissions.allows(RequiredPermission.any(kind, namespace, NameRange.ALL)));
     }
 
     /**

@@ -100,7 +100,8 @@ public final class GrpcPort {
         Endpoint listen = settings.listen();
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
         connections = new ConnectionLimit(settings.maxConnections());
-        responses = new LargeResponseInterceptor(ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
+        responses = new LargeResponseInterceptor(
+                ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
         builder = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
                 .bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)

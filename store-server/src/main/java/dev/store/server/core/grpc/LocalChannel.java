@@ -95,7 +95,8 @@ public final class LocalChannel implements AutoCloseable {
      * @param transport the transport's name, such as {@code http}
      * @param check throws if the request is denied
      */
-    public CompletableFuture<Caller> authorize(Client client, String transport, BiConsumer<PermissionSet, Caller> check) {
+    public CompletableFuture<Caller> authorize(
+            Client client, String transport, BiConsumer<PermissionSet, Caller> check) {
         Metadata credential = new Metadata();
         putIfPresent(credential, Authorizer.AUTHORIZATION, client.credential());
         return authorizer.authorize(

@@ -16,7 +16,8 @@ public final class ServerReflectionServices {
     /** Both versions of the reflection service. They require a caller with at least one permission. */
     public static List<ServerServiceDefinition> services() {
         return Stream.of(ProtoReflectionServiceV1.newInstance(), v1alpha())
-                .map(service -> ThirdPartyServices.authorized(service.bindService(), Caller.STORE, MethodPermission.anyPermission()))
+                .map(service -> ThirdPartyServices.authorized(
+                        service.bindService(), Caller.STORE, MethodPermission.anyPermission()))
                 .toList();
     }
 

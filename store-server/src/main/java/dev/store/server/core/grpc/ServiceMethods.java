@@ -68,7 +68,9 @@ public final class ServiceMethods {
     public <Q extends Message, A> ServiceMethods unary(
             MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, UnaryHandler<Q, A> response) {
         return serve(
-                method, rule, (caller, request, call) -> UnaryResponses.respond(call, () -> response.unary(caller, request)));
+                method,
+                rule,
+                (caller, request, call) -> UnaryResponses.respond(call, () -> response.unary(caller, request)));
     }
 
     /** Adds a unary method whose handler returns a serialized response. */
@@ -93,8 +95,8 @@ public final class ServiceMethods {
                 rule,
                 callers,
                 connected -> once
-                        ? ServerCalls.asyncUnaryCall(
-                                (request, responses) -> serve.serve(callers.of(connected, request), request, of(responses)))
+                        ? ServerCalls.asyncUnaryCall((request, responses) ->
+                                serve.serve(callers.of(connected, request), request, of(responses)))
                         : ServerCalls.asyncServerStreamingCall((request, responses) ->
                                 serve.serve(callers.of(connected, request), request, of(responses))));
     }
@@ -115,7 +117,10 @@ public final class ServiceMethods {
      * @param maxInFlight the maximum number of requests in flight
      */
     public <Q extends Message, A> ServiceMethods pipelined(
-            MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, int maxInFlight, UnaryHandler<Q, A> response) {
+            MethodDescriptor<Q, A> method,
+            MethodPermission<? super Q> rule,
+            int maxInFlight,
+            UnaryHandler<Q, A> response) {
         CallerResolver callers = CallerResolver.of(method, via);
         return open(
                 method,

@@ -40,7 +40,8 @@ public final class HealthProbes implements HttpAdapter {
             if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
                 return HttpErrors.notAllowed(HttpMethod.GET);
             }
-            List<ProbeCheck> all = checks.apply(new ProbeState(replica.info(), health.isStopped(), replica.isDiskFull()));
+            List<ProbeCheck> all =
+                    checks.apply(new ProbeState(replica.info(), health.isStopped(), replica.isDiskFull()));
             boolean passed = all.stream().allMatch(ProbeCheck::passed);
             return HttpResponse.of(
                     passed ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,

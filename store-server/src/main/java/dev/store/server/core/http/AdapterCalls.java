@@ -121,7 +121,8 @@ public final class AdapterCalls implements AutoCloseable {
         });
     }
 
-    private CompletableFuture<Caller> authenticate(ServiceRequestContext request, BiConsumer<PermissionSet, Caller> check) {
+    private CompletableFuture<Caller> authenticate(
+            ServiceRequestContext request, BiConsumer<PermissionSet, Caller> check) {
         return channel.authorize(client(request), HTTP, check);
     }
 

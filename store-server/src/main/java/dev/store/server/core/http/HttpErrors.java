@@ -39,7 +39,8 @@ public final class HttpErrors {
 
     /** The response to a request with the wrong HTTP method. */
     public static HttpResponse notAllowed(HttpMethod expected) {
-        return response(HttpStatus.METHOD_NOT_ALLOWED, Status.Code.UNIMPLEMENTED, "method (expected: " + expected + ")");
+        return response(
+                HttpStatus.METHOD_NOT_ALLOWED, Status.Code.UNIMPLEMENTED, "method (expected: " + expected + ")");
     }
 
     /** Encodes a string as a JSON string literal. */

@@ -105,11 +105,13 @@ public final class HttpPort {
      * random loopback port, on which every connection is closed before a byte is read.
      */
     HttpServer startForHandover() throws IOException {
-        ServerBuilder builder = Server.builder().decorator(OriginFilter::new).childChannelPipelineCustomizer(pipeline -> {
-            if (!HttpHandover.wasHandedOver(pipeline.channel())) {
-                var unused = pipeline.channel().close();
-            }
-        });
+        ServerBuilder builder = Server.builder()
+                .decorator(OriginFilter::new)
+                .childChannelPipelineCustomizer(pipeline -> {
+                    if (!HttpHandover.wasHandedOver(pipeline.channel())) {
+                        var unused = pipeline.channel().close();
+                    }
+                });
         return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

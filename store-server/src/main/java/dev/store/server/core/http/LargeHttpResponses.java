@@ -65,7 +65,8 @@ public final class LargeHttpResponses {
      * Waits for a permit, then builds a response. Use it when the data arrives in one piece whose size is not known in
      * advance.
      */
-    public static <T> CompletableFuture<T> withPermit(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
+    public static <T> CompletableFuture<T> withPermit(
+            ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
         return permit(request)
                 .thenComposeAsync(come -> read.get(), request.eventLoop())
                 .exceptionallyCompose(failure -> failed(request, failure));

@@ -50,7 +50,8 @@ public final class LazyHttpServer implements AutoCloseable {
         if (more == 0 || ready.getAsBoolean()) {
             var unused = listener();
         } else {
-            var unused = timer.schedule(() -> poll(ready, timer, more - 1), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            var unused =
+                    timer.schedule(() -> poll(ready, timer, more - 1), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

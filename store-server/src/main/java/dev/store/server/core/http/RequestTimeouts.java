@@ -35,7 +35,8 @@ public final class RequestTimeouts {
      * client has probably exited, and a lock must not be granted to it.
      */
     public static void cancelWhenInputCloses(ServiceRequestContext context) {
-        Http1Connection connection = HttpClientInfo.connection(context).pipeline().get(Http1Connection.class);
+        Http1Connection connection =
+                HttpClientInfo.connection(context).pipeline().get(Http1Connection.class);
         if (connection == null) {
             return;
         }

@@ -40,7 +40,12 @@ public final class MetricsEndpoint implements HttpAdapter {
      * @param calls the gRPC call metrics
      * @param more further metric sources of this node
      */
-    public MetricsEndpoint(Replica replica, NodeStatusReporter node, CallMetrics calls, Authorizer authorizer, List<MetricsSource> more) {
+    public MetricsEndpoint(
+            Replica replica,
+            NodeStatusReporter node,
+            CallMetrics calls,
+            Authorizer authorizer,
+            List<MetricsSource> more) {
         this.replica = replica;
         this.node = node;
         this.calls = calls;

@@ -75,7 +75,8 @@ public final class ScrapeTargets implements HttpAdapter {
         return HttpErrors.response(Status.Code.INVALID_ARGUMENT, message);
     }
 
-    private static HttpResponse respond(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
+    private static HttpResponse respond(
+            ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
         QueryParams wanted = context.queryParams();
         String namespace = wanted.get("namespace", "");
         TargetGroups groups = new TargetGroups(namespace.isEmpty() ? "default" : namespace);

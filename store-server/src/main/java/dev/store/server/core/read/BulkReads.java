@@ -61,7 +61,8 @@ public final class BulkReads {
                 })
                 .thenCompose(ran -> ran
                         ? CompletableFuture.completedFuture(ran)
-                        : responses.awaitRoom(Duration.ofNanos(endNanos - System.nanoTime()))
+                        : responses
+                                .awaitRoom(Duration.ofNanos(endNanos - System.nanoTime()))
                                 .thenApply(room -> ran))
                 .whenComplete((ran, failure) -> {
                     if (failure != null) {

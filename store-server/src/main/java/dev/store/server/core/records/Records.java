@@ -39,7 +39,8 @@ public final class Records {
     public CompletableFuture<CommandResult> commit(Command command) {
         return feed.rejection(command)
                 .map(CompletableFuture::<CommandResult>failedFuture)
-                .orElseGet(() -> replica.propose(command, CallDeadline.remaining()).thenApply(UnaryResponses::successful));
+                .orElseGet(
+                        () -> replica.propose(command, CallDeadline.remaining()).thenApply(UnaryResponses::successful));
     }
 
     /**
@@ -47,8 +48,8 @@ public final class Records {
      * read-your-writes to a client that stays on the same member.
      */
     public CompletableFuture<CommandResult> commitAndAwaitViews(Command command) {
-        return commit(command)
-                .thenCompose(result -> feed.await(result.getRevision(), VIEW_TIMEOUT).handle((shown, late) -> result));
+        return commit(command).thenCompose(result -> feed.await(result.getRevision(), VIEW_TIMEOUT)
+                .handle((shown, late) -> result));
     }
 
     /** The revision that the views have reached. */

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param range describes those bounds; empty if there are none
  * @param list whether a YAML sequence is allowed; its items are joined with commas
  */
-public record SettingType<T>(String label, Function<String, T> parser, Predicate<T> allowed, String range, boolean list) {
+public record SettingType<T>(
+        String label, Function<String, T> parser, Predicate<T> allowed, String range, boolean list) {
     /** The name of a node or a cluster. */
     public static final SettingType<String> NAME = text(
             "[a-z0-9][a-z0-9-]{0," + (Limits.NAME_CHARACTERS - 1) + "}",
@@ -33,15 +34,18 @@ public record SettingType<T>(String label, Function<String, T> parser, Predicate
 
     public static final SettingType<Path> DIRECTORY = any("text", text -> path(text, "a directory"));
     public static final SettingType<Path> FILE = any("text", text -> path(text, "a file"));
-    public static final SettingType<Boolean> SWITCH = any("true or false", text -> read(text, SettingType::parseBoolean, "true or false"));
+    public static final SettingType<Boolean> SWITCH =
+            any("true or false", text -> read(text, SettingType::parseBoolean, "true or false"));
     public static final SettingType<UUID> ID = any(
-            "text", text -> read(text, SettingType::id, "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8, or nothing"));
+            "text",
+            text -> read(text, SettingType::id, "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8, or nothing"));
 
     private static final Pattern AROUND_SIGN = Pattern.compile("(?<!\\s)\\s*+([=/])\\s*+");
 
     /** A string that matches a regular expression. */
     public static SettingType<String> text(String pattern, String range) {
-        return new SettingType<>("text", Function.identity(), Pattern.compile(pattern).asMatchPredicate(), range, false);
+        return new SettingType<>(
+                "text", Function.identity(), Pattern.compile(pattern).asMatchPredicate(), range, false);
     }
 
     /** One of a few words, in any letter case. */
@@ -115,7 +119,8 @@ public record SettingType<T>(String label, Function<String, T> parser, Predicate
     /** Returns this type with one more allowed value, which is outside its bounds and has a special meaning. */
     public SettingType<T> or(String text, String meaning) {
         T value = parser.apply(text);
-        return new SettingType<>(label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
+        return new SettingType<>(
+                label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
     }
 
     /** A type that allows every value that its parser accepts. */

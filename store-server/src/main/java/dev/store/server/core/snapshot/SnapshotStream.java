@@ -60,7 +60,10 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
      * @param heartbeats whether the client understands empty chunks
      */
     SnapshotStream(
-            ServerCallStreamObserver<SnapshotChunk> call, ResponseHeaders headers, Executor executor, boolean heartbeats) {
+            ServerCallStreamObserver<SnapshotChunk> call,
+            ResponseHeaders headers,
+            Executor executor,
+            boolean heartbeats) {
         super(call, executor);
         this.headers = headers;
         this.heartbeats = heartbeats;
@@ -138,7 +141,8 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
             throw new StoreException(
                     ErrorCode.STREAM_EXPIRED,
                     "snapshot: " + taken + " bytes read in "
-                            + CHECK_INTERVAL.multipliedBy(MAX_SLOW_CHECKS).toSeconds() + " s (expected: at least " + MIN_PROGRESS_BYTES
+                            + CHECK_INTERVAL.multipliedBy(MAX_SLOW_CHECKS).toSeconds() + " s (expected: at least "
+                            + MIN_PROGRESS_BYTES
                             + ")");
         }
     }

@@ -49,7 +49,11 @@ public final class SnapshotStreams {
      * @param timer runs their heartbeats and progress checks
      */
     public SnapshotStreams(
-            Replica replica, ResponseHeaders headers, Path directory, Executor executor, ScheduledExecutorService timer) {
+            Replica replica,
+            ResponseHeaders headers,
+            Path directory,
+            Executor executor,
+            ScheduledExecutorService timer) {
         this.replica = replica;
         this.headers = headers;
         this.directory = directory;

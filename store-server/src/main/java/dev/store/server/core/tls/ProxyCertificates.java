@@ -185,7 +185,8 @@ public final class ProxyCertificates implements AutoCloseable {
         }
         X509Certificate own = certificate.certificates().get(0);
         if (members.matches(own)) {
-            throw certificate.invalid("is a member certificate", "a certificate that cannot be used to join the cluster");
+            throw certificate.invalid(
+                    "is a member certificate", "a certificate that cannot be used to join the cluster");
         }
         if (clock.instant().isAfter(own.getNotAfter().toInstant())) {
             throw certificate.invalid("expired at " + own.getNotAfter().toInstant(), "a renewed certificate");

@@ -68,7 +68,8 @@ record TlsCredentials(
             throw file.invalid("expired at " + until, "a renewed certificate");
         }
         if (now.isBefore(from)) {
-            throw file.invalid("is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
+            throw file.invalid(
+                    "is not valid before " + from + "", "a correct clock, or a certificate that is valid now");
         }
         List<String> uses;
         try {
@@ -124,9 +125,7 @@ record TlsCredentials(
         if (isRevoked(chain)) {
             return "is revoked";
         }
-        return allCas().anyMatch(each -> each.signed(chain))
-                ? null
-                : "was not issued by a CA in tls.authorities";
+        return allCas().anyMatch(each -> each.signed(chain)) ? null : "was not issued by a CA in tls.authorities";
     }
 
     /** Whether a member's chain is still trusted. The CAs of identity providers do not count. */

@@ -28,7 +28,8 @@ final class HostOwnership {
     private final Consumer<String> requireWrite;
 
     /** @param requireWrite fails unless the caller may write the policy of the given service */
-    HostOwnership(TrafficPolicies policies, ServiceDirectory services, String namespace, Consumer<String> requireWrite) {
+    HostOwnership(
+            TrafficPolicies policies, ServiceDirectory services, String namespace, Consumer<String> requireWrite) {
         this.policies = policies;
         this.services = services;
         this.namespace = namespace;

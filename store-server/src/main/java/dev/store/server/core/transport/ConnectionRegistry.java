@@ -54,8 +54,7 @@ public final class ConnectionRegistry {
     }
 
     /** The connection of a transport; null if it is closed. */
-    public @Nullable
-    Channel of(Attributes transport) {
+    public @Nullable Channel of(Attributes transport) {
         SocketAddress caller = transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         Channel connection = caller == null ? null : open.get(caller);
         // A client may connect to two addresses of this machine from the same source port.

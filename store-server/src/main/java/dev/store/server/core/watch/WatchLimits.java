@@ -19,10 +19,13 @@ import java.util.function.Function;
  * @param perNamespace charges a watch to a namespace's quota and returns the action that releases it; fails if the
  *     quota is exceeded
  */
-public record WatchLimits(int perStream, int perMember, Authorizer authorizer, Function<String, Runnable> perNamespace) {
+public record WatchLimits(
+        int perStream, int perMember, Authorizer authorizer, Function<String, Runnable> perNamespace) {
     /** Throws unless the caller may read all of these keys in its namespace. */
     public void requireReadable(Caller caller, KeySelector keys) {
-        authorizer.permissions(caller).require(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameRange.of(keys)));
+        authorizer
+                .permissions(caller)
+                .require(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, caller.namespace(), NameRange.of(keys)));
     }
 
     /** Throws if one more watch would exceed a limit. */

@@ -40,6 +40,8 @@ public final class NodeHttp implements AutoCloseable {
     }
 
     /**
+     * Opens the HTTP port.
+     *
      * @throws IOException if an explicitly configured address cannot be bound
      */
     public void start(HttpPort port, HttpSettings settings) throws IOException {

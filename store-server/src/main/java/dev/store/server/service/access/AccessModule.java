@@ -32,7 +32,8 @@ public final class AccessModule implements ServerModule {
     @Override
     public void open(ServerContext core, Ports ports) {
         DenialCounter refusals = new DenialCounter(System::nanoTime);
-        InsecurePortWarnings open = new InsecurePortWarnings(core.settings(), () -> core.authorizer().table().mode());
+        InsecurePortWarnings open = new InsecurePortWarnings(
+                core.settings(), () -> core.authorizer().table().mode());
         exposure = open;
         core.threads().every(MODE_POLL_INTERVAL, "exposure", () -> {
             // The access control mode is not known until the member is ready.

@@ -85,7 +85,8 @@ final class AccessRecovery implements Runnable {
                 .addRoles(BuiltInRoles.ADMINISTRATOR)
                 .setTtlMs(RecoveryToken.LIFETIME.toMillis())
                 .build();
-        core.authorizer().recordAdminAction(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
+        core.authorizer()
+                .recordAdminAction(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
     }
 
     /**

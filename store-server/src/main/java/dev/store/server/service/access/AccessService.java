@@ -61,7 +61,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code store.v1.Access} service: logins, and the administration of users, roles and tokens (RBAC). */
 final class AccessService implements BindableService {
-    private static final RequiredPermission READ = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final RequiredPermission READ =
+            RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
     private final Accounts accounts;
     private final Authorizer authorizer;
@@ -91,11 +92,13 @@ final class AccessService implements BindableService {
                 .unary(
                         AccessGrpc.getWhoAmIMethod(),
                         MethodPermission.open(),
-                        (caller, request) -> CompletableFuture.completedFuture(permissionQueries.respond(caller, request)))
+                        (caller, request) ->
+                                CompletableFuture.completedFuture(permissionQueries.respond(caller, request)))
                 .unary(
                         AccessGrpc.getCheckAccessMethod(),
                         aboutOthers(),
-                        (caller, request) -> CompletableFuture.completedFuture(permissionQueries.respond(caller, request)))
+                        (caller, request) ->
+                                CompletableFuture.completedFuture(permissionQueries.respond(caller, request)))
                 .unary(AccessGrpc.getAccessStatusMethod(), MethodPermission.anyPermission(), this::status)
                 .unary(AccessGrpc.getSetAccessModeMethod(), write(), this::setMode)
                 .unary(AccessGrpc.getListUsersMethod(), read(), this::listUsers)
@@ -241,7 +244,8 @@ final class AccessService implements BindableService {
 
     private CompletableFuture<ListTokensResponse> listTokens(Caller caller, ListTokensRequest request) {
         return accounts.read(view -> {
-            ListTokensResponse.Builder response = ListTokensResponse.newBuilder().setHeader(headers.at(view.revision()));
+            ListTokensResponse.Builder response =
+                    ListTokensResponse.newBuilder().setHeader(headers.at(view.revision()));
             view.tokens().forEach(token -> response.addTokens(AccountProtos.token(token)));
             return response.build();
         });

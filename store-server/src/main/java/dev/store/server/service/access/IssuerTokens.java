@@ -110,7 +110,8 @@ final class IssuerTokens implements Authorizer.Verifier {
             try {
                 issuer.verify(token, claims);
             } catch (BadJWTException e) {
-                badClaims = unauthenticated(String.valueOf(e.getMessage()), "a current token with this cluster's audience");
+                badClaims =
+                        unauthenticated(String.valueOf(e.getMessage()), "a current token with this cluster's audience");
                 continue;
             } catch (BadJOSEException | JOSEException e) {
                 failure = unauthenticated(

@@ -82,7 +82,8 @@ final class PermissionQueries {
             throw AccountValidation.invalid("kind", String.valueOf(request.getKindValue()), "a kind such as KEYS");
         }
         if (action == AccessAction.ACCESS_ACTION_UNSPECIFIED || action == AccessAction.UNRECOGNIZED) {
-            throw AccountValidation.invalid("action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
+            throw AccountValidation.invalid(
+                    "action", String.valueOf(request.getActionValue()), "READ, WRITE or MANAGE");
         }
         return kind == AccessKind.ACCESS_KIND_CLUSTER || kind == AccessKind.ACCESS_KIND_ACCESS
                 ? RequiredPermission.of(kind, action)

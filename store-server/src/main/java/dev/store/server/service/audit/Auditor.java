@@ -36,11 +36,13 @@ final class Auditor implements Authorizer.DenialListener, Authorizer.AuditRecord
 
     @Override
     public boolean wants(MethodPermission.AuditCategory noted) {
-        return noted != MethodPermission.AuditCategory.NEVER && (changes || noted != MethodPermission.AuditCategory.WRITE);
+        return noted != MethodPermission.AuditCategory.NEVER
+                && (changes || noted != MethodPermission.AuditCategory.WRITE);
     }
 
     @Override
-    public void done(Caller caller, MethodPermission.AuditCategory noted, String method, Message request, long revision) {
+    public void done(
+            Caller caller, MethodPermission.AuditCategory noted, String method, Message request, long revision) {
         // Anyone may call Logout, and without a credential it does nothing.
         if (noted != MethodPermission.AuditCategory.LOGOUT || caller.credential() != 0) {
             log.add(AuditLine.done(event(noted), caller, method, request, revision));
@@ -49,7 +51,12 @@ final class Auditor implements Authorizer.DenialListener, Authorizer.AuditRecord
 
     @Override
     public void failed(
-            Caller caller, MethodPermission.AuditCategory noted, String method, Message request, String reason, boolean definite) {
+            Caller caller,
+            MethodPermission.AuditCategory noted,
+            String method,
+            Message request,
+            String reason,
+            boolean definite) {
         if (noted == MethodPermission.AuditCategory.LOGIN) {
             addDenial(AuditLine.refused(AuditLine.Event.LOGIN_FAILED, caller, method, reason));
         } else if (noted != MethodPermission.AuditCategory.LOGOUT) {

@@ -43,7 +43,8 @@ public final class ConfigModule implements ServerModule {
 
     /** Returns this module's content parser, for other modules to use. */
     public static ContentTrees trees() {
-        return (group, name, type, content) -> ContentParser.verbatimTree(new EntryName("", group, name), type, content);
+        return (group, name, type, content) ->
+                ContentParser.verbatimTree(new EntryName("", group, name), type, content);
     }
 
     @Override
@@ -64,8 +65,8 @@ public final class ConfigModule implements ServerModule {
                 new PublishValidator(view, rules, core.authorizer()),
                 new VersionExpiry(view, core.reads(), System::currentTimeMillis),
                 core.authorizer());
-        RolloutStatusCollector survey =
-                new RolloutStatusCollector(core.replica(), records, view, subscriptions, core.members()::channel, ROLLOUT_STATUS_TIMEOUT);
+        RolloutStatusCollector survey = new RolloutStatusCollector(
+                core.replica(), records, view, subscriptions, core.members()::channel, ROLLOUT_STATUS_TIMEOUT);
         SubscriberContext subscribers = new SubscriberContext(
                 view, subscriptions, records, headers, new JsonCache(), System::currentTimeMillis, core.quotas());
         ports.grpc()

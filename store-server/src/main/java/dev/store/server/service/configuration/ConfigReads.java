@@ -124,16 +124,22 @@ final class ConfigReads {
         });
     }
 
-    private static @Nullable ConfigEntry target(ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, CanaryCandidate reader) {
+    private static @Nullable ConfigEntry target(
+            ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, CanaryCandidate reader) {
         long number = stored.versionFor(name, record, reader);
         return number == 0 ? null : stored.version(name, number);
     }
 
     /** Resolves placeholders with the reader's permissions, which may be narrower than the author's. */
-    private ConfigEntry resolved(ConfigKeyspaceReader stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
+    private ConfigEntry resolved(
+            ConfigKeyspaceReader stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
         PlaceholderResolver placeholders = new PlaceholderResolver(name.namespace(), other -> {
             // Check before the lookup, so that the error does not reveal whether the entry exists.
-            parts.authorizer().require(caller, ConfigGrpc.getGetMethod().getFullMethodName(), ConfigPermissions.readPermission(other));
+            parts.authorizer()
+                    .require(
+                            caller,
+                            ConfigGrpc.getGetMethod().getFullMethodName(),
+                            ConfigPermissions.readPermission(other));
             ConfigRecord record = stored.find(other).orElse(null);
             return record == null ? null : target(stored, other, record, reader);
         });

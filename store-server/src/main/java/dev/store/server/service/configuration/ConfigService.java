@@ -59,7 +59,8 @@ final class ConfigService implements BindableService {
      *
      * @param executor runs the send loops of subscriber streams
      */
-    ConfigService(ConfigContext parts, RolloutStatusCollector receipts, SubscriberContext subscribers, Executor executor) {
+    ConfigService(
+            ConfigContext parts, RolloutStatusCollector receipts, SubscriberContext subscribers, Executor executor) {
         this.parts = parts;
         this.reads = new ConfigReads(parts, subscribers.json());
         this.schemas = new SchemaChanges(parts);
@@ -74,7 +75,10 @@ final class ConfigService implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, this::publish)
-                .unary(ConfigGrpc.getRollbackMethod(), ConfigPermissions.write(request -> request.getKey()), this::rollback)
+                .unary(
+                        ConfigGrpc.getRollbackMethod(),
+                        ConfigPermissions.write(request -> request.getKey()),
+                        this::rollback)
                 .unary(ConfigGrpc.getDeleteMethod(), ConfigPermissions.DELETE, this::delete)
                 .unary(ConfigGrpc.getGetMethod(), ConfigPermissions.read(request -> request.getKey()), reads::get)
                 .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
@@ -82,7 +86,10 @@ final class ConfigService implements BindableService {
                         ConfigGrpc.getSearchMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
                         reads::search)
-                .unary(ConfigGrpc.getHistoryMethod(), ConfigPermissions.read(request -> request.getKey()), reads::history)
+                .unary(
+                        ConfigGrpc.getHistoryMethod(),
+                        ConfigPermissions.read(request -> request.getKey()),
+                        reads::history)
                 .unary(ConfigGrpc.getDiffMethod(), ConfigPermissions.read(request -> request.getKey()), reads::diff)
                 .unary(
                         ConfigGrpc.getSetRetentionMethod(),
@@ -125,7 +132,8 @@ final class ConfigService implements BindableService {
         List<Publication.Item> items = request.getDraftsList().stream()
                 .map(draft -> new Publication.Item(ConfigRequests.entry(caller.namespace(), draft.getKey()), draft))
                 .toList();
-        ConfigRequests.distinctEntries(items.stream().map(Publication.Item::name).toList());
+        ConfigRequests.distinctEntries(
+                items.stream().map(Publication.Item::name).toList());
         request.getDraftsList().forEach(ConfigRequests::draft);
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         Publication.Request order = new Publication.Request(
@@ -153,9 +161,11 @@ final class ConfigService implements BindableService {
 
     private CompletableFuture<ConfigDeleteResponse> delete(Caller caller, ConfigDeleteRequest request) {
         List<ConfigDeletionChange.Item> items = request.getDeletionsList().stream()
-                .map(wanted -> new ConfigDeletionChange.Item(ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
+                .map(wanted -> new ConfigDeletionChange.Item(
+                        ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
                 .toList();
-        ConfigRequests.distinctEntries(items.stream().map(ConfigDeletionChange.Item::name).toList());
+        ConfigRequests.distinctEntries(
+                items.stream().map(ConfigDeletionChange.Item::name).toList());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         ConfigEntry attribution = ConfigEntry.newBuilder()
                 .setAuthor(request.getAuthor())

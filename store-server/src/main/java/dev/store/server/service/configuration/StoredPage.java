@@ -34,7 +34,8 @@ final class StoredPage {
     }
 
     /** Adds an entry if it matches the request. Returns false if the page is full. */
-    private boolean add(ConfigListResponse.Builder page, ConfigKeyspaceReader stored, EntryName name, ConfigRecord record) {
+    private boolean add(
+            ConfigListResponse.Builder page, ConfigKeyspaceReader stored, EntryName name, ConfigRecord record) {
         if (record.getNewestVersion() == 0 || (record.getDeleted() && !request.getDeleted())) {
             return true;
         }

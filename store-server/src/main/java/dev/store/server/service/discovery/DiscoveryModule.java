@@ -55,8 +55,8 @@ public final class DiscoveryModule implements ServerModule {
     public void open(ServerContext core, Ports ports) {
         ServiceRegistry registry = new ServiceRegistry(core.replica(), core.records(), view);
         ActiveCheckValidator checks = new ActiveCheckValidator(core.settings().checks());
-        UpgradeValidator upgrade =
-                new UpgradeValidator(new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
+        UpgradeValidator upgrade = new UpgradeValidator(
+                new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
         startJobs(core, registry);
         DiscoveryService service = new DiscoveryService(
                 registry,

@@ -80,7 +80,12 @@ final class DiscoveryService {
     private final RegistrationRules rules;
     private final Authorizer authorizer;
 
-    DiscoveryService(ServiceRegistry registry, Heartbeats heartbeats, ResponseHeaders headers, RegistrationRules rules, Authorizer authorizer) {
+    DiscoveryService(
+            ServiceRegistry registry,
+            Heartbeats heartbeats,
+            ResponseHeaders headers,
+            RegistrationRules rules,
+            Authorizer authorizer) {
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
@@ -117,11 +122,13 @@ final class DiscoveryService {
                         this::updateCheck)
                 .unary(
                         DiscoveryGrpc.getSetPolicyMethod(),
-                        MethodPermission.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
+                        MethodPermission.manage(
+                                AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::setPolicy)
                 .unary(
                         DiscoveryGrpc.getForgetServiceMethod(),
-                        MethodPermission.manage(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
+                        MethodPermission.manage(
+                                AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::deleteService)
                 .unary(
                         DiscoveryGrpc.getListServicesMethod(),
@@ -130,7 +137,8 @@ final class DiscoveryService {
                         this::listServices)
                 .unaryEncoded(
                         DiscoveryGrpc.getResolveMethod(),
-                        MethodPermission.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
+                        MethodPermission.read(
+                                AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService())),
                         this::resolve)
                 .serveEncoded(
                         DiscoveryGrpc.getWatchServicesMethod(),
@@ -150,13 +158,14 @@ final class DiscoveryService {
         permissions.require(RequiredPermission.write(
                 kind, caller.namespace(), NameRange.of(request.getInstance().getService())));
         for (InstanceRef replaced : request.getReplacesList()) {
-            permissions.require(RequiredPermission.write(kind, caller.namespace(), NameRange.of(replaced.getService())));
+            permissions.require(
+                    RequiredPermission.write(kind, caller.namespace(), NameRange.of(replaced.getService())));
         }
         for (Check check : request.getInstance().getChecksList()) {
             if (check.hasAlias()) {
                 String service = check.getAlias().getService();
-                permissions.require(
-                        RequiredPermission.read(kind, caller.namespace(), service.isEmpty() ? NameRange.ALL : NameRange.of(service)));
+                permissions.require(RequiredPermission.read(
+                        kind, caller.namespace(), service.isEmpty() ? NameRange.ALL : NameRange.of(service)));
             }
         }
     }
@@ -205,8 +214,8 @@ final class DiscoveryService {
         if (before == null || before.instance().getAddress().equals(instance.getAddress())) {
             return "";
         }
-        RequiredPermission toSee =
-                RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(instance.getService()));
+        RequiredPermission toSee = RequiredPermission.read(
+                AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(instance.getService()));
         ReadFilter filter =
                 authorizer.filter(caller, DiscoveryGrpc.getRegisterMethod().getFullMethodName());
         return filter.allows(toSee) ? before.instance().getAddress() : "";
@@ -269,9 +278,10 @@ final class DiscoveryService {
 
     private CompletableFuture<ForgetServiceResponse> deleteService(Caller caller, ForgetServiceRequest request) {
         InstanceRequests.name("service", request.getService());
-        return registry.deleteService(caller, request.getService()).thenApply(result -> ForgetServiceResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
-                .build());
+        return registry.deleteService(caller, request.getService())
+                .thenApply(result -> ForgetServiceResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .build());
     }
 
     private CompletableFuture<ListServicesResponse> listServices(Caller caller, ListServicesRequest request) {
@@ -340,7 +350,9 @@ final class DiscoveryService {
         }
         boolean plain = InstanceSelection.isUnfiltered(request);
         return header.concat(
-                plain ? service.unfilteredResponse() : InstanceSelection.of(service, request).encoded(service));
+                plain
+                        ? service.unfilteredResponse()
+                        : InstanceSelection.of(service, request).encoded(service));
     }
 
     private CompletableFuture<Long> fresh(ReadOptions read) {

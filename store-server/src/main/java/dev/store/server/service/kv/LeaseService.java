@@ -67,7 +67,11 @@ public final class LeaseService implements BindableService {
         return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(LeaseGrpc.getGrantMethod(), MethodPermission.writeLeases(), this::grant)
                 .unary(LeaseGrpc.getRevokeMethod(), MethodPermission.writeLeases(), this::revoke)
-                .pipelined(LeaseGrpc.getKeepAliveMethod(), MethodPermission.writeLeases(), MAX_KEEP_ALIVES_IN_FLIGHT, this::keepAlive)
+                .pipelined(
+                        LeaseGrpc.getKeepAliveMethod(),
+                        MethodPermission.writeLeases(),
+                        MAX_KEEP_ALIVES_IN_FLIGHT,
+                        this::keepAlive)
                 .unary(LeaseGrpc.getTimeToLiveMethod(), MethodPermission.readLeases(), this::timeToLive)
                 .unary(LeaseGrpc.getListMethod(), MethodPermission.readLeases(), this::list)
                 .bound();

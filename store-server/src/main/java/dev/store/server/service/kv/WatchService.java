@@ -18,17 +18,18 @@ import java.util.concurrent.Executor;
 /** The {@code store.v1.Watch} service: streams of changes to keys. */
 public final class WatchService implements BindableService {
     /** Checked for each request. A denial cancels only that watch, because other watches share the stream. */
-    private static final MethodPermission<WatchRequest> PERMISSION = MethodPermission.<WatchRequest>reads((permissions, caller, request) -> {
-                if (request.hasCreate()) {
-                    WatchCreate create = request.getCreate();
-                    permissions.require(RequiredPermission.read(
-                            AccessKind.ACCESS_KIND_KEYS,
-                            caller.in(create.getNamespace()).namespace(),
-                            NameRange.of(create.getKeys())));
-                } else {
-                    permissions.requireAny();
-                }
-            })
+    private static final MethodPermission<WatchRequest> PERMISSION = MethodPermission.<WatchRequest>reads(
+                    (permissions, caller, request) -> {
+                        if (request.hasCreate()) {
+                            WatchCreate create = request.getCreate();
+                            permissions.require(RequiredPermission.read(
+                                    AccessKind.ACCESS_KIND_KEYS,
+                                    caller.in(create.getNamespace()).namespace(),
+                                    NameRange.of(create.getKeys())));
+                        } else {
+                            permissions.requireAny();
+                        }
+                    })
             .perRequest();
 
     private final WatchBinding<WatchRequest> binding;

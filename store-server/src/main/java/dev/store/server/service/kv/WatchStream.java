@@ -97,7 +97,8 @@ final class WatchStream extends WatchPump<WatchRequest> {
             Caller watchCaller = caller.in(create.getNamespace());
             WatchSpec spec = WatchRequests.parse(watchCaller.namespace(), create);
             limits.requireReadable(watchCaller, create.getKeys());
-            return new Admitted(watchCaller.namespace(), spec, limits.perNamespace().apply(watchCaller.namespace()));
+            return new Admitted(
+                    watchCaller.namespace(), spec, limits.perNamespace().apply(watchCaller.namespace()));
         } catch (StoreException e) {
             sendCanceled(id, e.code(), String.valueOf(e.getMessage()));
             return null;

@@ -32,7 +32,8 @@ final class BarrierView implements RecordView {
     private long revision = -1;
 
     /** A call that waits until a function of the state returns a non-null result. */
-    private record Waiter<T>(long revision, Function<BarrierState, @Nullable T> condition, CompletableFuture<T> result) {
+    private record Waiter<T>(
+            long revision, Function<BarrierState, @Nullable T> condition, CompletableFuture<T> result) {
         @Nullable
         Runnable evaluate(BarrierState state) {
             T response = condition.apply(state);
@@ -54,8 +55,7 @@ final class BarrierView implements RecordView {
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
         synchronized (monitor) {
             BarrierState barrier = states.get(id(namespace, put.getKey()));
-            return barrier == null
-                    || (kind == RecordKind.BARRIER_PARTY && !barrier.parties.containsKey(put.getKey()));
+            return barrier == null || (kind == RecordKind.BARRIER_PARTY && !barrier.parties.containsKey(put.getKey()));
         }
     }
 

@@ -33,7 +33,10 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     private volatile boolean helps;
 
     EnterBarrierCall(
-            BarrierCommands.Party party, long waitMs, LockContext parts, StreamObserver<EnterBarrierResponse> observer) {
+            BarrierCommands.Party party,
+            long waitMs,
+            LockContext parts,
+            StreamObserver<EnterBarrierResponse> observer) {
         super(observer, parts.waits(), waitMs);
         this.party = party;
         this.parts = parts;

@@ -63,7 +63,8 @@ final class LatchCalls {
     /** The state of a latch that a countdown has read. */
     private record LatchState(long modRevision, Latch latch) {
         static LatchState of(KeyRecord found) {
-            return new LatchState(found.modRevision(), BarrierView.parse(found.value()).getLatch());
+            return new LatchState(
+                    found.modRevision(), BarrierView.parse(found.value()).getLatch());
         }
 
         static LatchState of(KeyValue found) {

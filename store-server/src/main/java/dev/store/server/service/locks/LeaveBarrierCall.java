@@ -19,7 +19,10 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
     private final long waitMs;
 
     LeaveBarrierCall(
-            BarrierCommands.Party party, long waitMs, LockContext parts, StreamObserver<LeaveBarrierResponse> observer) {
+            BarrierCommands.Party party,
+            long waitMs,
+            LockContext parts,
+            StreamObserver<LeaveBarrierResponse> observer) {
         super(observer, parts.waits(), waitMs);
         this.party = party;
         this.parts = parts;

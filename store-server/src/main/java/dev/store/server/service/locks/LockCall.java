@@ -251,7 +251,8 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private boolean holds(KeyspaceView view, long token) {
-        return LockGuards.holding(view, request.lock().namespace(), request.lock().name(), token)
+        return LockGuards.holding(
+                        view, request.lock().namespace(), request.lock().name(), token)
                 .isPresent();
     }
 

@@ -119,7 +119,8 @@ final class LockCommands {
      * Whether an entry may hold a permit although {@link #isGranted} returned false, because not all permits were counted.
      */
     static boolean mayBeGranted(AcquireRequest request) {
-        return request.queue().kind() == LockQueue.Kind.SEMAPHORE && request.queue().permits() > COUNTED_PERMITS;
+        return request.queue().kind() == LockQueue.Kind.SEMAPHORE
+                && request.queue().permits() > COUNTED_PERMITS;
     }
 
     private static boolean isFirst(Optional<KeyValue> head, long token) {

@@ -44,15 +44,16 @@ final class LockErrors {
     static StoreException mismatch(AcquireRequest request, LockQueue present) {
         return new StoreException(
                 ErrorCode.LOCK_MISMATCH,
-                "lock \"" + request.lock().name() + "\": requested as " + describe(request.queue()) + " (expected: " + describe(present)
-                        + ", which is how it is currently used)");
+                "lock \"" + request.lock().name() + "\": requested as " + describe(request.queue()) + " (expected: "
+                        + describe(present) + ", which is how it is currently used)");
     }
 
     /** The error for an owner that is already in the queue with a different mode. */
     static StoreException queuedInOtherMode(AcquireRequest request, LockQueue present) {
         return new StoreException(
                 ErrorCode.LOCK_MISMATCH,
-                "lock \"" + request.lock().name() + "\": requested as " + describe(request.queue()) + " by owner \"" + request.owner()
+                "lock \"" + request.lock().name() + "\": requested as " + describe(request.queue()) + " by owner \""
+                        + request.owner()
                         + "\", which is already in the queue for " + describe(present)
                         + " (expected: the same mode; or unlock first)");
     }

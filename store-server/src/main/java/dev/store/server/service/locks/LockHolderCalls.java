@@ -125,8 +125,9 @@ final class LockHolderCalls {
             changed.setOwner(present.getOwner())
                     .setFromAddress(present.getFromAddress())
                     .setFromInterface(present.getFromInterface())
-                    .setPrincipal(RecordCreator.stored(RecordCreator.of(entry.keyRecord(), present.getPrincipal(), "", "")
-                            .principal()));
+                    .setPrincipal(
+                            RecordCreator.stored(RecordCreator.of(entry.keyRecord(), present.getPrincipal(), "", "")
+                                    .principal()));
             queue = LockQueue.of(RecordKey.parts(entry.key(), 2).get(1));
         }
         return LockCommands.proclaim(caller, id, token, queue, changed.build());

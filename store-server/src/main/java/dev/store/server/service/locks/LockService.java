@@ -22,6 +22,7 @@ import dev.store.server.core.quota.Quotas;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.function.Function;
 
 /** The {@code store.v1.Locks} service: validates requests and dispatches them. */
 final class LockService implements BindableService {
@@ -44,63 +45,33 @@ final class LockService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LocksGrpc.getServiceDescriptor(), Caller.STORE)
-                .serve(
-                        LocksGrpc.getLockMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        this::lock)
-                .unary(
-                        LocksGrpc.getUnlockMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        holds::unlock)
-                .unary(
-                        LocksGrpc.getVerifyMethod(),
-                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        reads::verify)
-                .unary(
-                        LocksGrpc.getRenewLockMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        holds::renew)
-                .unary(
-                        LocksGrpc.getProclaimMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        holds::proclaim)
-                .serve(
-                        LocksGrpc.getObserveLockMethod(),
-                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        this::observe)
-                .unary(
-                        LocksGrpc.getDescribeLockMethod(),
-                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        reads::describe)
+                .serve(LocksGrpc.getLockMethod(), write(request -> request.getName()), this::lock)
+                .unary(LocksGrpc.getUnlockMethod(), write(request -> request.getName()), holds::unlock)
+                .unary(LocksGrpc.getVerifyMethod(), read(request -> request.getName()), reads::verify)
+                .unary(LocksGrpc.getRenewLockMethod(), write(request -> request.getName()), holds::renew)
+                .unary(LocksGrpc.getProclaimMethod(), write(request -> request.getName()), holds::proclaim)
+                .serve(LocksGrpc.getObserveLockMethod(), read(request -> request.getName()), this::observe)
+                .unary(LocksGrpc.getDescribeLockMethod(), read(request -> request.getName()), reads::describe)
                 .unary(
                         LocksGrpc.getListLocksMethod(),
-                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
+                        MethodPermission.read(
+                                AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
                         reads::list)
-                .serve(
-                        LocksGrpc.getEnterBarrierMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        this::enterBarrier)
-                .serve(
-                        LocksGrpc.getLeaveBarrierMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        this::leaveBarrier)
-                .unary(
-                        LocksGrpc.getCreateLatchMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        latches::create)
-                .unary(
-                        LocksGrpc.getCountDownMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        latches::countDown)
-                .serve(
-                        LocksGrpc.getAwaitLatchMethod(),
-                        MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        this::awaitLatch)
-                .unary(
-                        LocksGrpc.getDeleteLatchMethod(),
-                        MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(request.getName())),
-                        latches::delete)
+                .serve(LocksGrpc.getEnterBarrierMethod(), write(request -> request.getName()), this::enterBarrier)
+                .serve(LocksGrpc.getLeaveBarrierMethod(), write(request -> request.getName()), this::leaveBarrier)
+                .unary(LocksGrpc.getCreateLatchMethod(), write(request -> request.getName()), latches::create)
+                .unary(LocksGrpc.getCountDownMethod(), write(request -> request.getName()), latches::countDown)
+                .serve(LocksGrpc.getAwaitLatchMethod(), read(request -> request.getName()), this::awaitLatch)
+                .unary(LocksGrpc.getDeleteLatchMethod(), write(request -> request.getName()), latches::delete)
                 .bound();
+    }
+
+    private static <Q> MethodPermission<Q> read(Function<Q, String> lockName) {
+        return MethodPermission.read(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(lockName.apply(request)));
+    }
+
+    private static <Q> MethodPermission<Q> write(Function<Q, String> lockName) {
+        return MethodPermission.write(AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.of(lockName.apply(request)));
     }
 
     private void lock(Caller caller, LockRequest request, ServerCallStreamObserver<LockResponse> call) {

@@ -39,7 +39,11 @@ public final class MaintenanceService implements BindableService {
     private final SnapshotStreams snapshots;
 
     public MaintenanceService(
-            Replica replica, Reads reads, ResponseHeaders headers, NodeStatusReporter metrics, SnapshotStreams snapshots) {
+            Replica replica,
+            Reads reads,
+            ResponseHeaders headers,
+            NodeStatusReporter metrics,
+            SnapshotStreams snapshots) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
@@ -57,7 +61,8 @@ public final class MaintenanceService implements BindableService {
                         this::hash)
                 .serve(
                         MaintenanceGrpc.getSnapshotMethod(),
-                        MethodPermission.<SnapshotRequest>of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE)
+                        MethodPermission.<SnapshotRequest>of(
+                                        AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE)
                                 .returningData(),
                         this::snapshot)
                 .bound();

@@ -39,7 +39,8 @@ import java.util.function.Predicate;
  * {@code default}.
  */
 final class QuotaService implements BindableService {
-    private static final RequiredPermission ALL = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final RequiredPermission ALL =
+            RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
     private static final List<AccessKind> DATA = List.of(
             AccessKind.ACCESS_KIND_KEYS,
             AccessKind.ACCESS_KIND_SERVICES,

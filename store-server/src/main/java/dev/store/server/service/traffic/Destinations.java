@@ -51,7 +51,8 @@ final class Destinations {
     /**
      * @param zone the caller's zone; empty if it is not known
      */
-    Destinations(ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, VisibleService> services) {
+    Destinations(
+            ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, VisibleService> services) {
         this.resolved = resolved;
         this.policy = policy;
         this.zone = zone;

@@ -90,8 +90,8 @@ final class RouteExplainer {
     /** Returns a predicate for the services that a caller may read. */
     Predicate<String> readableServices(Caller caller, String method) {
         ReadFilter filter = authorizer.filter(caller, method);
-        return service ->
-                filter.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
+        return service -> filter.allows(
+                RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 
     TrafficExplainResponse.Builder explain(Caller caller, TrafficExplainRequest request) {
@@ -193,8 +193,8 @@ final class RouteExplainer {
                     ByteString.copyFromUtf8(request.getPolicy()),
                     notes::add);
         }
-        TrafficVersion version =
-                policies.policyFor(CanaryCandidate.ofTrafficCaller(request.getCaller(), ""), caller.namespace(), request.getService());
+        TrafficVersion version = policies.policyFor(
+                CanaryCandidate.ofTrafficCaller(request.getCaller(), ""), caller.namespace(), request.getService());
         CanaryPolicy gray = policies.canaries(caller.namespace()).get(request.getService());
         if (gray != null) {
             notes.add("version " + gray.version().getVersion() + " is in a canary release, which "

@@ -31,14 +31,15 @@ import java.util.concurrent.CompletableFuture;
 final class TrafficService {
     private static final AccessKind KIND = AccessKind.ACCESS_KIND_CONFIGURATION;
 
-    private static final MethodPermission<TrafficWatchRequest> WATCH = MethodPermission.reads((permissions, caller, request) -> {
-        if (request.getServicesCount() == 0) {
-            permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry("")));
-        }
-        for (String service : request.getServicesList()) {
-            permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry(service)));
-        }
-    });
+    private static final MethodPermission<TrafficWatchRequest> WATCH =
+            MethodPermission.reads((permissions, caller, request) -> {
+                if (request.getServicesCount() == 0) {
+                    permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry("")));
+                }
+                for (String service : request.getServicesList()) {
+                    permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry(service)));
+                }
+            });
 
     private final TrafficPolicies policies;
     private final Records records;
@@ -72,7 +73,10 @@ final class TrafficService {
 
     ServerServiceDefinition bound() {
         return new ServiceMethods(TrafficGrpc.getServiceDescriptor(), Caller.STORE)
-                .unary(TrafficGrpc.getGetMethod(), MethodPermission.read(KIND, request -> entry(request.getService())), this::get)
+                .unary(
+                        TrafficGrpc.getGetMethod(),
+                        MethodPermission.read(KIND, request -> entry(request.getService())),
+                        this::get)
                 .unary(
                         TrafficGrpc.getExplainMethod(),
                         MethodPermission.read(KIND, request -> entry(request.getService())),

@@ -72,7 +72,8 @@ class DnsResponderTest {
         assertThat(dns.answerRecords("web.service.store.", Type.SRV)).hasSize(3);
         assertThat(response.getSection(Section.ADDITIONAL)).singleElement().satisfies(record -> {
             assertThat(record.rdataToString()).isEqualTo("fd00:0:0:0:0:0:0:3");
-            assertThat(dns.answerRecords(record.getName().toString(), Type.AAAA)).containsExactly("AAAA fd00:0:0:0:0:0:0:3");
+            assertThat(dns.answerRecords(record.getName().toString(), Type.AAAA))
+                    .containsExactly("AAAA fd00:0:0:0:0:0:0:3");
         });
         assertThat(dns.answerRecords("0a000001.addr.store.", Type.A)).containsExactly("A 10.0.0.1");
     }
@@ -86,7 +87,8 @@ class DnsResponderTest {
     @Test
     void anInstanceWithAHostNameIsACname() throws IOException {
         assertThat(dns.answerRecords("outside.service.store.", Type.A)).containsExactly("CNAME db.example.com.");
-        assertThat(dns.answerRecords("outside.service.store.", Type.SRV)).containsExactly("SRV 1 100 5432 db.example.com.");
+        assertThat(dns.answerRecords("outside.service.store.", Type.SRV))
+                .containsExactly("SRV 1 100 5432 db.example.com.");
     }
 
     @Test

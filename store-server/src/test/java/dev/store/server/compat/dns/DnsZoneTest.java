@@ -22,7 +22,9 @@ import org.xbill.DNS.Type;
 /** Tests Consul's name forms and the rules of the DNS RFCs, with services in memory. */
 class DnsZoneTest {
     private final InMemoryDns dns = new InMemoryDns()
-            .with("web", InMemoryDns.at("10.0.0.1", 80, "http", "green", "v1.2.3").setNode("host.example.com"))
+            .with(
+                    "web",
+                    InMemoryDns.at("10.0.0.1", 80, "http", "green", "v1.2.3").setNode("host.example.com"))
             .with("com.acme.Pay", InMemoryDns.at("10.0.0.4", 90, "", "v1.2"));
 
     @Test

@@ -31,7 +31,8 @@ class UdpSocketsTest {
         List<InetAddress> addresses = new CopyOnWriteArrayList<>(List.of(second));
         BlockingQueue<Runnable> scans = new LinkedBlockingQueue<>();
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        try (UdpSockets udp = new UdpSockets(new InMemoryDns().responder(), loops, scans::add, () -> addresses, () -> 0)) {
+        try (UdpSockets udp =
+                new UdpSockets(new InMemoryDns().responder(), loops, scans::add, () -> addresses, () -> 0)) {
             int port = ((InetSocketAddress)
                             udp.open(new InetSocketAddress(0)).channel().localAddress())
                     .getPort();

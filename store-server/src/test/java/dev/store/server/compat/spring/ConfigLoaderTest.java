@@ -75,7 +75,8 @@ class ConfigLoaderTest {
 
     @Test
     void scalarsHaveTheTypesOfYaml11() {
-        List<SpringDocument> documents = load("app.yml", "a: [0644, yes, off, 1_000, 12:30, 0.75, '0644', 'no', 08, ~]", "x");
+        List<SpringDocument> documents =
+                load("app.yml", "a: [0644, yes, off, 1_000, 12:30, 0.75, '0644', 'no', 08, ~]", "x");
 
         assertThat(MergedFiles.yaml(documents, true).replace("\n- ", " "))
                 .isEqualTo("a: 420 true false 1000 750 0.75 '0644' 'no' '08' ''\n");

@@ -148,7 +148,8 @@ class SpringConfigTest extends OneNode {
             assertThat(spring.get(path).status()).as(path).isEqualTo(500);
             assertThat(spring.get(path).body()).contains("the property password has a {cipher} value");
         }
-        assertThat(spring.get("app/x/cipher", "Accept", SpringResponses.V2.toString()).body())
+        assertThat(spring.get("app/x/cipher", "Accept", SpringResponses.V2.toString())
+                        .body())
                 .contains("{\"value\":\"{cipher}00\",\"origin\":\"1:11\"}");
     }
 

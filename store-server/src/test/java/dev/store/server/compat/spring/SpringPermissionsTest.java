@@ -60,7 +60,8 @@ class SpringPermissionsTest extends OneNode {
         String right = basic("payments", PASSWORD);
         assertThat(status("Authorization", right)).isEqualTo(200);
         assertThat(status("Authorization", right)).isEqualTo(200);
-        assertThat(status("X-Config-Token", TestAccessControl.secret("payments-1"))).isEqualTo(200);
+        assertThat(status("X-Config-Token", TestAccessControl.secret("payments-1")))
+                .isEqualTo(200);
         assertThat(status("Authorization", "Bearer " + TestAccessControl.secret("payments-1")))
                 .isEqualTo(200);
         assertThat(spring.get("payments/default").status()).isEqualTo(403);

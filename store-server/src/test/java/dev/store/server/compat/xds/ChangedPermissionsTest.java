@@ -37,7 +37,8 @@ class ChangedPermissionsTest extends OneNode {
                 .setKind(AccessKind.ACCESS_KIND_KEYS)
                 .addActions(AccessAction.ACCESS_ACTION_READ)
                 .build();
-        TestAccessControl permissions = TestAccessControl.enforce(node()).role("keys", keys).token("app", "keys");
+        TestAccessControl permissions =
+                TestAccessControl.enforce(node()).role("keys", keys).token("app", "keys");
         var client = ScriptedClient.stateOfTheWorld(permissions.as("app"));
         client.send(ScriptedClient.subscribe(ResourceKind.ENDPOINTS, "shop"));
         assertThat(localities(client.next())).isZero();

@@ -40,10 +40,13 @@ class DumpPermissionsTest extends OneNode {
 
         assertThat(XdsGrpc.newBlockingStub(permissions.as("root")).dump(request).getAfterName())
                 .isEqualTo("vault");
-        XdsDumpResponse partial = XdsGrpc.newBlockingStub(permissions.as("shop")).dump(request);
+        XdsDumpResponse partial =
+                XdsGrpc.newBlockingStub(permissions.as("shop")).dump(request);
         assertThat(partial.getResourcesList()).extracting(XdsResource::getName).containsExactly("shop");
         assertThat(partial.getAfterName()).isEqualTo("shop");
-        assertThat(XdsGrpc.newBlockingStub(permissions.as("monitor")).dump(request).toString())
+        assertThat(XdsGrpc.newBlockingStub(permissions.as("monitor"))
+                        .dump(request)
+                        .toString())
                 .doesNotContain("shop", "vault");
         client.disconnect();
     }

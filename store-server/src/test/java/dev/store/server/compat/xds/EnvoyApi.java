@@ -30,7 +30,8 @@ final class EnvoyApi {
         Descriptor outer = storeMessages.getContainingType();
         if (outer != null) {
             return Objects.requireNonNull(
-                    envoyMessage(outer).findNestedTypeByName(storeMessages.getName()), () -> "Envoy has no " + storeMessages.getFullName());
+                    envoyMessage(outer).findNestedTypeByName(storeMessages.getName()),
+                    () -> "Envoy has no " + storeMessages.getFullName());
         }
         try {
             return (Descriptor) Class.forName("io.envoyproxy." + storeMessages.getFullName())

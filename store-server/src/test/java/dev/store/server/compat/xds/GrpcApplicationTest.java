@@ -76,7 +76,8 @@ class GrpcApplicationTest extends OneNode {
             try (GrpcTestBackend b = GrpcTestBackend.start(node(), instance("payments", "b"))) {
                 Set<String> seen = new HashSet<>();
                 TestCluster.await(
-                        "calls reach both instances", () -> seen.add(GrpcTestBackend.call(channel)) && seen.size() == 2);
+                        "calls reach both instances",
+                        () -> seen.add(GrpcTestBackend.call(channel)) && seen.size() == 2);
 
                 a.deregister();
                 TestCluster.await("calls reach only the remaining instance", () -> {

@@ -60,7 +60,8 @@ final class GrpcTestBackend implements AutoCloseable {
      *
      * @param listening the builder with the server's address and credentials
      */
-    static GrpcTestBackend start(Node member, Instance.Builder instance, ServerBuilder<?> listening) throws IOException {
+    static GrpcTestBackend start(Node member, Instance.Builder instance, ServerBuilder<?> listening)
+            throws IOException {
         Server server = listening
                 .addService(ServerServiceDefinition.builder("test.Names")
                         .addMethod(WHO, ServerCalls.asyncUnaryCall((request, responses) -> {

@@ -43,7 +43,8 @@ class ClientCertificateFilterTest {
                 .addSanRfc822Name("alice@example.org")
                 .addSanUriName("urn:people:alice");
 
-        assertThat(ClientCertificateFilter.userNames(certificate.buildSelfSigned().getCertificate()))
+        assertThat(ClientCertificateFilter.userNames(
+                        certificate.buildSelfSigned().getCertificate()))
                 .containsExactly("Alice Example", "alice@example.org", "urn:people:alice");
     }
 

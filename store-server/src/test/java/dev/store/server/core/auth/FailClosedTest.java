@@ -83,7 +83,8 @@ class FailClosedTest extends AuthorizedCallFixture {
     void aRuleThatChecksNoPermissionDeniesEvenAnAdministrator() {
         Caller caller = Caller.anonymous("", Caller.STORE);
 
-        assertThatThrownBy(() -> Authorizer.check(MethodPermission.reads((permissions, by, request) -> {}), PermissionSet.ALL, caller, ""))
+        assertThatThrownBy(() -> Authorizer.check(
+                        MethodPermission.reads((permissions, by, request) -> {}), PermissionSet.ALL, caller, ""))
                 .hasMessageContaining("names nothing that a permission could be checked for");
     }
 

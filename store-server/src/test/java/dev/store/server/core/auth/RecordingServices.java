@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class RecordingServices {
     private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
 
-    private static final MethodPermission<RangeRequest> RANGE =
-            MethodPermission.read(KEYS, request -> NameRange.of(request.getRange().getKeys()));
+    private static final MethodPermission<RangeRequest> RANGE = MethodPermission.read(
+            KEYS, request -> NameRange.of(request.getRange().getKeys()));
 
     final List<String> served = new ArrayList<>();
     final CompletableFuture<GetResponse> got = new CompletableFuture<>();
@@ -52,7 +52,10 @@ final class RecordingServices {
                                         KVGrpc.getPutMethod(),
                                         KVGrpc.getStreamRangeMethod()),
                                 Caller.STORE)
-                        .unary(KVGrpc.getGetMethod(), MethodPermission.read(KEYS, RecordingServices::name), this::served)
+                        .unary(
+                                KVGrpc.getGetMethod(),
+                                MethodPermission.read(KEYS, RecordingServices::name),
+                                this::served)
                         .unary(
                                 KVGrpc.getPutMethod(),
                                 MethodPermission.write(
@@ -77,7 +80,8 @@ final class RecordingServices {
                         .open(
                                 WatchGrpc.getWatchMethod(),
                                 MethodPermission.<WatchRequest>reads((permissions, caller, request) ->
-                                                permissions.require(RequiredPermission.read(KEYS, "default", NameRange.of(key(request)))))
+                                                permissions.require(RequiredPermission.read(
+                                                        KEYS, "default", NameRange.of(key(request)))))
                                         .perRequest(),
                                 (caller, call) -> {
                                     remember(call);

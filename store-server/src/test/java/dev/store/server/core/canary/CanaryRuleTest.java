@@ -76,8 +76,10 @@ class CanaryRuleTest {
 
         assertThat(chooses(rule, new CanaryCandidate("a", null, Map.of("zone", "1", "x", "y"))))
                 .isTrue();
-        assertThat(chooses(rule, new CanaryCandidate("a", null, Map.of("zone", "2")))).isFalse();
-        assertThat(chooses(rule, new CanaryCandidate("c", null, Map.of("zone", "1")))).isFalse();
+        assertThat(chooses(rule, new CanaryCandidate("a", null, Map.of("zone", "2"))))
+                .isFalse();
+        assertThat(chooses(rule, new CanaryCandidate("c", null, Map.of("zone", "1"))))
+                .isFalse();
     }
 
     @Test

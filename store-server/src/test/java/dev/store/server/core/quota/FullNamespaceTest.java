@@ -252,7 +252,8 @@ class FullNamespaceTest extends OneNode {
         limit(Quota.newBuilder().setKeys(7));
         namespace = "secret";
         limit(Quota.newBuilder().setKeys(8));
-        permissions.role(
+        permissions
+                .role(
                         "team",
                         Grant.newBuilder()
                                 .setNamespace(own)

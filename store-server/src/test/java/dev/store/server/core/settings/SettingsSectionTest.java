@@ -47,7 +47,8 @@ class SettingsSectionTest {
         static final Setting<Integer> NUMBER = SECTION.setting("number", SettingType.number(1, 9), "5", "A digit.");
         static final Setting<Long> COUNT =
                 SECTION.setting("count", SettingType.atLeast(10).or("0", "none"), "0", "How many there are.");
-        static final Setting<Long> SIZE = SECTION.setting("size", SettingType.size("1KiB", "1MiB"), "4KiB", "How large.");
+        static final Setting<Long> SIZE =
+                SECTION.setting("size", SettingType.size("1KiB", "1MiB"), "4KiB", "How large.");
         static final Setting<Duration> PAUSE =
                 SECTION.setting("the-pause", SettingType.duration("1s", "1h"), "1m", "How long.");
         static final Setting<Endpoint> LISTEN =
@@ -152,7 +153,8 @@ class SettingsSectionTest {
                 .contains("### sample\n")
                 .contains("| `sample.the-pause` | duration: 1s to 1h | `1m` | `STORE_SAMPLE_THE_PAUSE` | How long. |\n")
                 .contains("| `sample.count` | number: at least 10, or 0 for none | `0` |");
-        SettingValues values = new SettingsSources(null, Map.of(), Map.of("sample.number", "6")).read(CATALOG, new SettingsErrors());
+        SettingValues values =
+                new SettingsSources(null, Map.of(), Map.of("sample.number", "6")).read(CATALOG, new SettingsErrors());
         assertThat(SettingsPrinter.yaml(values))
                 .startsWith("sample:\n  name: a  # default\n")
                 .contains("  number: 6  # --sample.number\n");

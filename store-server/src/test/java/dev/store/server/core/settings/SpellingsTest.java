@@ -37,8 +37,7 @@ class SpellingsTest {
      */
     @ParameterizedTest
     @CsvFileSource(files = "../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
-    void fileEnvironmentAndFlagsAcceptTheCommonSpellings(String kind, String typed, String meaning)
-            throws IOException {
+    void fileEnvironmentAndFlagsAcceptTheCommonSpellings(String kind, String typed, String meaning) throws IOException {
         String text = typed.replace("\\n", "\n");
         String yaml = "typed:\n  " + kind + ": \"" + typed.replace("\"", "\\\"") + "\"\n";
         Path file = Files.writeString(directory.resolve("store.yaml"), yaml);

@@ -113,7 +113,8 @@ class PipelinedStreamTest {
         tasks.get(0).finish();
 
         assertThat(responses.take(1)).containsExactly(1L);
-        assertThat(responses.end.get(20, TimeUnit.SECONDS).getDescription()).isEqualTo("no leader: asked again too late");
+        assertThat(responses.end.get(20, TimeUnit.SECONDS).getDescription())
+                .isEqualTo("no leader: asked again too late");
         assertThat(responses.received).isEmpty();
     }
 

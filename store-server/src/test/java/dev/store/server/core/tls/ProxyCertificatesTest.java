@@ -77,7 +77,8 @@ class ProxyCertificatesTest {
     @Test
     void memberAndCaKeysAreNeverDistributed() throws IOException {
         write("n2", authority.issue("CN=n2", builder -> builder.addSanDnsName("n2.member.store")));
-        Files.writeString(directory.resolve("proxies/ca-key.pem"), authority.ca().getPrivateKeyPEM());
+        Files.writeString(
+                directory.resolve("proxies/ca-key.pem"), authority.ca().getPrivateKeyPEM());
         try (ProxyCertificates handed = open()) {
             assertThat(handed.of("n2")).isNull();
             assertThat(handed.of("ca")).isNull();

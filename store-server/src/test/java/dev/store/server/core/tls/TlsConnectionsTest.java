@@ -81,7 +81,8 @@ class TlsConnectionsTest {
         Files.writeString(
                 directory.resolve("ca.crt"),
                 own.ca().getCertificatePEM() + partner.ca().getCertificatePEM());
-        AtomicReference<TlsCredentials> now = new AtomicReference<>(TlsCredentialsTest.read(own.settings("node", "require")));
+        AtomicReference<TlsCredentials> now =
+                new AtomicReference<>(TlsCredentialsTest.read(own.settings("node", "require")));
         TlsConnections open = new TlsConnections(now::get, chain -> false, nanos::get, Clock.systemUTC());
         X509Certificate adapter = partner.issue("CN=guest", builder -> builder).getCertificate();
         SSLSession session = (SSLSession) Proxy.newProxyInstance(

@@ -248,7 +248,8 @@ class TlsCredentialsTest {
                 .issue("CN=stranger", builder -> builder);
 
         assertThat(read().distrustReason(List.of(old.getCertificate()))).isNull();
-        assertThat(read().distrustReason(List.of(old.getCertificate(), authority.ca().getCertificate())))
+        assertThat(read().distrustReason(
+                                List.of(old.getCertificate(), authority.ca().getCertificate())))
                 .isNull();
         assertThat(read().distrustReason(List.of(stranger.getCertificate())))
                 .contains("not issued by a CA in tls.authorities");

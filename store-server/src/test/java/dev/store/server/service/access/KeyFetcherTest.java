@@ -79,8 +79,8 @@ class KeyFetcherTest {
     }
 
     private KeyFetcher fetcher(String issuer, String ca) {
-        IdentityProvider.Keys keys =
-                new IdentityProvider.Keys("", Optional.of(directory.resolve(ca)), Optional.of(directory.resolve("token")));
+        IdentityProvider.Keys keys = new IdentityProvider.Keys(
+                "", Optional.of(directory.resolve(ca)), Optional.of(directory.resolve("token")));
         return new KeyFetcher(new IdentityProvider.Jwt(issuer, List.of("store"), keys, "sub"));
     }
 }

@@ -227,7 +227,8 @@ class ConfigSubscribeTest {
         try (WireSubscriber again = new WireSubscriber(cluster.leader(), known("g/a", 2)).awaitInStep()) {
             publish(cluster.leader(), text("g/a", "6"));
             again.awaitChanges(4);
-            assertThat(again.received()).containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4", "g/a 5 NEXT 5", "g/a 6 NEXT 6");
+            assertThat(again.received())
+                    .containsExactly("g/a 3 NEXT 3", "g/a 4 NEXT 4", "g/a 5 NEXT 5", "g/a 6 NEXT 6");
         }
     }
 

@@ -112,7 +112,8 @@ class FailingListenersTest extends OneConfigNode {
     }
 
     @Test
-    void aVersionIsKeptInTheLocalFilesAlsoIfAListenerLeavesItsThreadInterrupted(@TempDir Path directory) throws Exception {
+    void aVersionIsKeptInTheLocalFilesAlsoIfAListenerLeavesItsThreadInterrupted(@TempDir Path directory)
+            throws Exception {
         publish("1", ConfigFormat.TEXT);
         List<RuntimeException> failures = new CopyOnWriteArrayList<>();
         try (ConfigSubscriber following = store.config()
@@ -133,7 +134,8 @@ class FailingListenersTest extends OneConfigNode {
             following.begun().get(20, TimeUnit.SECONDS);
         }
         assertThat(failures).isEmpty();
-        assertThat(directory.resolve("default").resolve(group).resolve("p.config")).isRegularFile();
+        assertThat(directory.resolve("default").resolve(group).resolve("p.config"))
+                .isRegularFile();
     }
 
     @Test

@@ -106,7 +106,8 @@ final class WireSubscriber implements AutoCloseable {
 
     void awaitChanges(int count) {
         TestCluster.await(
-                count + " changes (received: " + received() + ")", () -> changes().size() >= count);
+                count + " changes (received: " + received() + ")",
+                () -> changes().size() >= count);
     }
 
     void awaitEnd() {

@@ -47,7 +47,8 @@ class BalancedCallTest {
                 }
             }
             try (ServiceBalancer nobody = store.services().balancer("none", BalancerOptions.DEFAULT)) {
-                assertThatThrownBy(() -> nobody.call(BalancedCallTest::response)).hasMessageContaining("none");
+                assertThatThrownBy(() -> nobody.call(BalancedCallTest::response))
+                        .hasMessageContaining("none");
             }
         }
     }

@@ -450,8 +450,8 @@ class LocksTest {
     /** Waits until a caller's second call owns its queue entry. */
     private void awaitAttached(LockCaller caller) {
         Node leader = cluster.leader();
-        ByteString key =
-                dev.store.raft.keyspace.Scope.records("").key(AcquireRequest.ownerKey(lock, caller.leaseId, caller.owner));
+        ByteString key = dev.store.raft.keyspace.Scope.records("")
+                .key(AcquireRequest.ownerKey(lock, caller.leaseId, caller.owner));
         TestCluster.await("the newer call owns the entry", () -> {
             try (var view = leader.server()
                     .replica()

@@ -85,13 +85,13 @@ class WaitQueueTest {
             }
             each.remove();
         }
-        assertThat(view.<List<Long>>read(
-                        LOCK,
-                        queue -> queue.holders(100).stream().map(QueueEntry::token).toList()))
+        assertThat(view.<List<Long>>read(LOCK, queue -> queue.holders(100).stream()
+                        .map(QueueEntry::token)
+                        .toList()))
                 .isEqualTo(served);
-        assertThat(view.<List<Long>>read(
-                        LOCK,
-                        queue -> queue.waiters(100).stream().map(QueueEntry::token).toList()))
+        assertThat(view.<List<Long>>read(LOCK, queue -> queue.waiters(100).stream()
+                        .map(QueueEntry::token)
+                        .toList()))
                 .isEqualTo(entries.keySet().stream()
                         .filter(token -> !served.contains(token))
                         .toList());

@@ -58,7 +58,8 @@ public final class AgentRoutes {
     }
 
     /** The instances of the caller's host that the caller may read. */
-    private static CompletableFuture<List<InstanceState>> ownInstances(ConsulRequest request, ConsulPermissions permissions) {
+    private static CompletableFuture<List<InstanceState>> ownInstances(
+            ConsulRequest request, ConsulPermissions permissions) {
         return ServiceReads.some(
                         request,
                         request.readOptions(),
@@ -80,9 +81,11 @@ public final class AgentRoutes {
 
     private CompletableFuture<ConsulResponse> checks(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
-        return request.backend().requireSomeService(request).thenCompose(permissions -> ownInstances(request, permissions)
-                .thenApply(ownInstances -> {
-                    ResolvedInstance node = request.backend().services().node(permissions.namespace(), request.callerAddress());
+        return request.backend()
+                .requireSomeService(request)
+                .thenCompose(permissions -> ownInstances(request, permissions).thenApply(ownInstances -> {
+                    ResolvedInstance node =
+                            request.backend().services().node(permissions.namespace(), request.callerAddress());
                     List<InstanceState> owners = new ArrayList<>(ownInstances);
                     if (node != null && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
                         owners.add(node.state());
@@ -94,7 +97,8 @@ public final class AgentRoutes {
                 }));
     }
 
-    private static ConsulResponse byId(List<InstanceState> instances, String field, Supplier<Stream<ObjectNode>> objects) {
+    private static ConsulResponse byId(
+            List<InstanceState> instances, String field, Supplier<Stream<ObjectNode>> objects) {
         return ConsulResponse.json(ServiceReads.estimatedBytes(instances), () -> {
             ObjectNode json = ConsulJson.object();
             objects.get().forEach(object -> json.set(object.path(field).asText(), object));
@@ -112,7 +116,8 @@ public final class AgentRoutes {
                 .thenCompose(permissions -> backend.instanceLookup(request, permissions))
                 .thenCompose(lookup -> {
                     InstanceState state = lookup.service(id, READ).state();
-                    return backend.requireService(request, READ, state.getInstance().getService())
+                    return backend.requireService(
+                                    request, READ, state.getInstance().getService())
                             .thenApply(allowed -> new InstanceAtRevision(state, lookup.revision()));
                 });
     }
@@ -132,8 +137,10 @@ public final class AgentRoutes {
                         .completed();
             }
             CompletableFuture<Long> changed = new CompletableFuture<>();
-            var timer = request.context().eventLoop().schedule(() -> changed.complete(0L), leftNanos, TimeUnit.NANOSECONDS);
-            ServiceReads.changes(request, found.state.getInstance().getService()).start(found.revision, changed);
+            var timer =
+                    request.context().eventLoop().schedule(() -> changed.complete(0L), leftNanos, TimeUnit.NANOSECONDS);
+            ServiceReads.changes(request, found.state.getInstance().getService())
+                    .start(found.revision, changed);
             return changed.whenComplete((revision, failure) -> timer.cancel(false))
                     .thenCompose(revision -> service(request, deadlineNanos));
         });
@@ -150,7 +157,10 @@ public final class AgentRoutes {
                 throw error;
             }
             ObjectNode none = ConsulJson.object().put("AggregatedStatus", "critical");
-            return withStatus(request, none.putNull("Service").putNull("Checks"), "ServiceId " + request.pathSuffix() + " not found");
+            return withStatus(
+                    request,
+                    none.putNull("Service").putNull("Checks"),
+                    "ServiceId " + request.pathSuffix() + " not found");
         });
     }
 
@@ -179,7 +189,8 @@ public final class AgentRoutes {
         if (state.hasNode()) {
             checks.addAll(outputs.checks(ConsulBackend.namespace(request), state.getNode()));
         }
-        String status = state.getInstance().getDraining() ? "maintenance" : ConsulCheckJson.statusName(state.getStatus());
+        String status =
+                state.getInstance().getDraining() ? "maintenance" : ConsulCheckJson.statusName(state.getStatus());
         ObjectNode json = ConsulJson.object()
                 .put("AggregatedStatus", status)
                 .set("Service", new ConsulInstanceJson(state, request.datacenter()).agentService());

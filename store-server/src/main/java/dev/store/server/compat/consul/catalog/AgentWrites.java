@@ -68,8 +68,10 @@ final class AgentWrites {
     }
 
     /** Runs a write whose service is known only after a lookup. */
-    private static CompletableFuture<ConsulResponse> write(ConsulRequest request, Function<ConsulRegistrar, CompletableFuture<?>> write) {
-        return ConsulRegistrar.run(request, request.backend().requireSomeService(request), write).thenApply(done -> ConsulResponse.empty(200));
+    private static CompletableFuture<ConsulResponse> write(
+            ConsulRequest request, Function<ConsulRegistrar, CompletableFuture<?>> write) {
+        return ConsulRegistrar.run(request, request.backend().requireSomeService(request), write)
+                .thenApply(done -> ConsulResponse.empty(200));
     }
 
     private static CompletableFuture<ConsulResponse> write(
@@ -118,7 +120,8 @@ final class AgentWrites {
         String service = ConsulJson.text(body, "ServiceID");
         Function<ConsulRegistrar, CompletableFuture<?>> add = registrar -> {
             request.requireOwnScope(body);
-            ResolvedInstance owner = service.isEmpty() ? null : registrar.lookup().service(service, WRITE);
+            ResolvedInstance owner =
+                    service.isEmpty() ? null : registrar.lookup().service(service, WRITE);
             InstanceEdit edit = owner == null ? editOwnNode(registrar) : InstanceEdit.of(owner);
             String id = CheckTranslator.id(body, name);
             String node = owner == null ? request.callerAddress() : Instances.host(owner.registered());
@@ -182,7 +185,8 @@ final class AgentWrites {
     private CompletableFuture<ConsulResponse> report(ConsulRequest request, HealthStatus status) {
         String id = request.name("check ID");
         return write(
-                request, registrar -> report(registrar, id, status, request.params().text("note")));
+                request,
+                registrar -> report(registrar, id, status, request.params().text("note")));
     }
 
     private CompletableFuture<ConsulResponse> update(ConsulRequest request) {

@@ -51,9 +51,11 @@ public record CatalogCheck(String id, String serviceId, JsonNode json) {
         List<CatalogCheck> checks = new ArrayList<>();
         for (int i = 0; i < definitions.size(); i++) {
             JsonNode json = definitions.get(i);
-            if (!ConsulJson.text(json, "Node").isEmpty() && !ConsulJson.text(json, "Node").equals(node)) {
-                throw ConsulException.badRequest("Check.Node: " + ConsulJson.quoteForError(ConsulJson.text(json, "Node"))
-                        + " does not match node " + ConsulJson.quoteForError(node));
+            if (!ConsulJson.text(json, "Node").isEmpty()
+                    && !ConsulJson.text(json, "Node").equals(node)) {
+                throw ConsulException.badRequest(
+                        "Check.Node: " + ConsulJson.quoteForError(ConsulJson.text(json, "Node"))
+                                + " does not match node " + ConsulJson.quoteForError(node));
             }
             String id = CheckTranslator.id(json, ConsulJson.text(json, "Name"));
             if (id.isEmpty() && serviceId.isEmpty()) {

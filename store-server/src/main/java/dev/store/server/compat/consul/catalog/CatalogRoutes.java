@@ -45,14 +45,23 @@ public final class CatalogRoutes {
     public void add(ConsulRoutes routes) {
         routes.get("catalog/services", CatalogRoutes::names)
                 .get("catalog/nodes", CatalogRoutes::nodes)
-                .get("catalog/service/", request -> service(request, "catalog", FilterType.ROW, ConsulInstanceJson::catalogService))
-                .get("catalog/connect/", request -> service(request, "catalog/connect", FilterType.ROW, ConsulInstanceJson::catalogService))
+                .get(
+                        "catalog/service/",
+                        request -> service(request, "catalog", FilterType.ROW, ConsulInstanceJson::catalogService))
+                .get(
+                        "catalog/connect/",
+                        request ->
+                                service(request, "catalog/connect", FilterType.ROW, ConsulInstanceJson::catalogService))
                 .get("catalog/node/", request -> node(request, false))
                 .get("catalog/node-services/", request -> node(request, true))
                 .put("catalog/register", CatalogWrites::register)
                 .put("catalog/deregister", CatalogWrites::deregister)
-                .get("health/service/", request -> service(request, "health", FilterType.HEALTH, ConsulInstanceJson::health))
-                .get("health/connect/", request -> service(request, "health/connect", FilterType.HEALTH, ConsulInstanceJson::health))
+                .get(
+                        "health/service/",
+                        request -> service(request, "health", FilterType.HEALTH, ConsulInstanceJson::health))
+                .get(
+                        "health/connect/",
+                        request -> service(request, "health/connect", FilterType.HEALTH, ConsulInstanceJson::health))
                 .get("health/checks/", CatalogRoutes::checksOfService)
                 .get("health/node/", CatalogRoutes::checksOfNode)
                 .get("health/state/", CatalogRoutes::checksInState);
@@ -65,7 +74,8 @@ public final class CatalogRoutes {
         boolean connect = route.endsWith("/connect");
         boolean passing = route.startsWith("health") && request.params().isTrue("passing");
         List<String> tags = request.params().values("tag");
-        InstanceListCache.CacheKey cacheKey = new InstanceListCache.CacheKey(route, request.namespace(), service, passing);
+        InstanceListCache.CacheKey cacheKey =
+                new InstanceListCache.CacheKey(route, request.namespace(), service, passing);
         BlockingQueries.Query query =
                 (read, known) -> ServiceReads.one(request, read, service).thenCompose(found -> {
                     ConsulResponse response = list(found, known, () -> onWantedNodes(request, found)
@@ -76,15 +86,20 @@ public final class CatalogRoutes {
                             .filter(shown -> !connect || shown.isConnectNative())
                             .map(render)
                             .filter(filter));
-                    return InstanceListCache.isCacheable(request, service) ? listCache.serializeAndCache(request, cacheKey, found, response) : response.completed();
+                    return InstanceListCache.isCacheable(request, service)
+                            ? listCache.serializeAndCache(request, cacheKey, found, response)
+                            : response.completed();
                 });
-        return BlockingQueries.execute(request, ServiceReads.changesIgnoringCase(request, service), listCache.cached(request, cacheKey, query));
+        return BlockingQueries.execute(
+                request,
+                ServiceReads.changesIgnoringCase(request, service),
+                listCache.cached(request, cacheKey, query));
     }
 
     private static Stream<InstanceState> onWantedNodes(ConsulRequest request, ServiceReads.Result found) {
         return found.instances().stream()
-                .filter(state ->
-                        !request.params().has("node-meta") || CatalogNode.of(state).matchesNodeMeta(request.params()));
+                .filter(state -> !request.params().has("node-meta")
+                        || CatalogNode.of(state).matchesNodeMeta(request.params()));
     }
 
     /** Store measures no round-trip times, so {@code ?near=} only puts the named node first. */
@@ -95,14 +110,16 @@ public final class CatalogRoutes {
     }
 
     private static ConsulResponse list(ServiceReads.Result found, long known, Supplier<Stream<ObjectNode>> objects) {
-        return ConsulResponse.json(
-                        found.estimatedBytes(), () -> ConsulJson.array().addAll(objects.get().toList()))
+        return ConsulResponse.json(found.estimatedBytes(), () -> ConsulJson.array()
+                        .addAll(objects.get().toList()))
                 .withIndex(found.index(known));
     }
 
-    private static CompletableFuture<ConsulResponse> all(ConsulRequest request, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
-        return BlockingQueries.execute(request, ServiceReads.changes(request), (read, known) -> ServiceReads.all(request, read)
-                .thenApply(found -> render.apply(found, known)));
+    private static CompletableFuture<ConsulResponse> all(
+            ConsulRequest request, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
+        return BlockingQueries.execute(
+                request, ServiceReads.changes(request), (read, known) -> ServiceReads.all(request, read)
+                        .thenApply(found -> render.apply(found, known)));
     }
 
     /** The names of services, with the tags of their instances. */
@@ -112,7 +129,9 @@ public final class CatalogRoutes {
         return all(request, (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
                     Map<String, TreeSet<String>> tags = new TreeMap<>();
                     onWantedNodes(request, found)
-                            .filter(state -> !filtered || filter.test(new ConsulInstanceJson(state, request.datacenter()).catalogService()))
+                            .filter(state -> !filtered
+                                    || filter.test(
+                                            new ConsulInstanceJson(state, request.datacenter()).catalogService()))
                             .map(InstanceState::getInstance)
                             .forEach(instance -> tags.computeIfAbsent(instance.getService(), name -> new TreeSet<>())
                                     .addAll(ConsulInstanceJson.tags(instance)));
@@ -187,7 +206,8 @@ public final class CatalogRoutes {
                 .withIndex(found.index(known)));
     }
 
-    private static Stream<ObjectNode> checks(ConsulRequest request, Stream<CatalogNode> nodes, Stream<InstanceState> instances) {
+    private static Stream<ObjectNode> checks(
+            ConsulRequest request, Stream<CatalogNode> nodes, Stream<InstanceState> instances) {
         return Stream.concat(
                         nodes.flatMap(node -> node.checks().stream()),
                         instances.flatMap(state -> ConsulCheckJson.of(state).stream()))
@@ -198,10 +218,12 @@ public final class CatalogRoutes {
     private static CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
         String service = request.name("service name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
-        return BlockingQueries.execute(request, ServiceReads.changesIgnoringCase(request, service), (read, known) -> ServiceReads.one(
-                        request, read, service)
-                .thenApply(found -> list(found, known, () -> checks(request, Stream.of(), onWantedNodes(request, found))
-                        .filter(filter))));
+        return BlockingQueries.execute(
+                request, ServiceReads.changesIgnoringCase(request, service), (read, known) -> ServiceReads.one(
+                                request, read, service)
+                        .thenApply(found ->
+                                list(found, known, () -> checks(request, Stream.of(), onWantedNodes(request, found))
+                                        .filter(filter))));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
@@ -217,15 +239,16 @@ public final class CatalogRoutes {
     private static CompletableFuture<ConsulResponse> checksInState(ConsulRequest request) {
         String status = request.name("check state");
         if (!STATES.contains(status)) {
-            throw ConsulException.badRequest(
-                    "Invalid state: " + ConsulJson.quoteForError(status) + " (expected: any, passing, warning or critical)");
+            throw ConsulException.badRequest("Invalid state: " + ConsulJson.quoteForError(status)
+                    + " (expected: any, passing, warning or critical)");
         }
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
         return all(
                 request,
                 (found, known) -> list(found, known, () -> checks(
                                 request,
-                                nodes(request, found).values().stream().filter(node -> node.matchesNodeMeta(request.params())),
+                                nodes(request, found).values().stream()
+                                        .filter(node -> node.matchesNodeMeta(request.params())),
                                 onWantedNodes(request, found))
                         .filter(check -> status.equals("any")
                                 || check.path("Status").asText().equals(status))

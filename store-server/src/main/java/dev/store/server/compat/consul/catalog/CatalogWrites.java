@@ -65,16 +65,19 @@ final class CatalogWrites {
         JsonNode service = ConsulJson.objectField(body, "Service");
         CompletableFuture<ConsulPermissions> authorized = ConsulJson.isZero(service)
                 ? request.backend().requireSomeService(request)
-                : request.backend().requireService(request, WRITE, ServiceDefinitionTranslator.name(service, "Service"));
-        return ConsulRegistrar.run(request, authorized, registrar -> new CatalogWrites(registrar, body, REGISTER_FIELDS).store())
+                : request.backend()
+                        .requireService(request, WRITE, ServiceDefinitionTranslator.name(service, "Service"));
+        return ConsulRegistrar.run(
+                        request, authorized, registrar -> new CatalogWrites(registrar, body, REGISTER_FIELDS).store())
                 .thenApply(done -> ConsulResponse.bool(true));
     }
 
     static CompletableFuture<ConsulResponse> deregister(ConsulRequest request) {
         JsonNode body = read(request);
-        return ConsulRegistrar.run(request, request.backend().requireSomeService(request), registrar -> new CatalogWrites(
-                                registrar, body, DEREGISTER_FIELDS)
-                        .remove())
+        return ConsulRegistrar.run(
+                        request,
+                        request.backend().requireSomeService(request),
+                        registrar -> new CatalogWrites(registrar, body, DEREGISTER_FIELDS).remove())
                 .thenApply(done -> ConsulResponse.bool(true));
     }
 
@@ -123,14 +126,15 @@ final class CatalogWrites {
                         owners.entrySet(),
                         owner -> registrar.removeCheckElsewhere(
                                 name, owner.getKey(), owner.getValue().instance())))
-                .thenCompose(done ->
-                        ConsulRegistrar.inSequence(writesNode && changed ? formerNames(node) : List.of(), this::removeNode));
+                .thenCompose(done -> ConsulRegistrar.inSequence(
+                        writesNode && changed ? formerNames(node) : List.of(), this::removeNode));
     }
 
     private CatalogNode wantedNode(@Nullable CatalogNode present) {
         String id = ConsulJson.text(body, "ID");
         if (!id.isEmpty() && !NODE_ID.matcher(id).matches()) {
-            throw ConsulException.badRequest("Bad node ID: ID is " + ConsulJson.quoteForError(id) + " (expected: a UUID)");
+            throw ConsulException.badRequest(
+                    "Bad node ID: ID is " + ConsulJson.quoteForError(id) + " (expected: a UUID)");
         }
         if (present != null && ConsulJson.flag(body, "SkipNodeUpdate")) {
             return present;
@@ -149,7 +153,8 @@ final class CatalogWrites {
                 && !present.id().isEmpty()
                 && !present.id().equals(id)
                 && isAlive(present)) {
-            throw new ConsulException(500, "Node name " + ConsulJson.quoteForError(name) + " is reserved by node " + present.id());
+            throw new ConsulException(
+                    500, "Node name " + ConsulJson.quoteForError(name) + " is reserved by node " + present.id());
         }
         ObjectNode details = ConsulJson.object();
         if (!id.isEmpty()) {

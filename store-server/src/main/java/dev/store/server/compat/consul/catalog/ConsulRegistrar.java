@@ -36,7 +36,9 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
 
     /** Runs a write once the caller is authorized, and retries it after a conflict. */
     static CompletableFuture<?> run(
-            ConsulRequest request, CompletableFuture<ConsulPermissions> authorized, Function<ConsulRegistrar, CompletableFuture<?>> write) {
+            ConsulRequest request,
+            CompletableFuture<ConsulPermissions> authorized,
+            Function<ConsulRegistrar, CompletableFuture<?>> write) {
         return authorized.thenCompose(permissions -> request.backend()
                 .isUpgraded(request)
                 .thenCompose(upgraded -> attempt(

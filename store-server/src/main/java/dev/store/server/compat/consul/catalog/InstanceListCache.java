@@ -47,7 +47,8 @@ final class InstanceListCache {
 
     /** Whether the response is the same for every caller, and can therefore be cached. */
     static boolean isCacheable(ConsulRequest request, String service) {
-        return UNCACHEABLE_PARAMETERS.stream().noneMatch(request.params()::has) && ServiceReads.isSingle(request, service);
+        return UNCACHEABLE_PARAMETERS.stream().noneMatch(request.params()::has)
+                && ServiceReads.isSingle(request, service);
     }
 
     /** Wraps a query so that it returns the cached list if the service has not changed. */
@@ -63,13 +64,16 @@ final class InstanceListCache {
                     return query.execute(read, known);
                 }
                 LargeHttpResponses.need(request.context(), written.json.length());
-                return ConsulResponse.serializedJson(written.json).withIndex(now.index(known)).completed();
+                return ConsulResponse.serializedJson(written.json)
+                        .withIndex(now.index(known))
+                        .completed();
             });
         };
     }
 
     /** Serializes a response now, and caches it unless it is too large or the service does not exist. */
-    CompletableFuture<ConsulResponse> serializeAndCache(ConsulRequest request, CacheKey cacheKey, ServiceReads.Result found, ConsulResponse response) {
+    CompletableFuture<ConsulResponse> serializeAndCache(
+            ConsulRequest request, CacheKey cacheKey, ServiceReads.Result found, ConsulResponse response) {
         return response.serialized(request.context(), false).thenApply(written -> {
             if (found.index() != 0 && written.bytes().length() <= MAX_LIST_BYTES) {
                 put(cacheKey, new CachedList(found.index(), written.bytes()));

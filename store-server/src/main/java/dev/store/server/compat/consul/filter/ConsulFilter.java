@@ -156,7 +156,8 @@ public final class ConsulFilter implements Predicate<JsonNode> {
         }
 
         private ConsulException wrongValue(String value) {
-            return invalid("Failed to coerce value " + ConsulJson.quoteForError(value) + " for selector " + quotedPath());
+            return invalid(
+                    "Failed to coerce value " + ConsulJson.quoteForError(value) + " for selector " + quotedPath());
         }
 
         private static ConsulException invalid(String reason) {

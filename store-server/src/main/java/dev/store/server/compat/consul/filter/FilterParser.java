@@ -86,8 +86,8 @@ public final class FilterParser {
     }
 
     private ConsulException syntaxError(String expected) {
-        return ConsulException.badRequest(
-                "Failed to create boolean expression evaluator: " + ConsulJson.quoteForError(text) + " (expected: " + expected + ")");
+        return ConsulException.badRequest("Failed to create boolean expression evaluator: "
+                + ConsulJson.quoteForError(text) + " (expected: " + expected + ")");
     }
 
     private boolean accept(String word) {

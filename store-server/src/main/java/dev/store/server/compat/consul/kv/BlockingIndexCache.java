@@ -45,7 +45,10 @@ public final class BlockingIndexCache {
             long held = entries.all().stream()
                     .filter(entry -> entry.session() != null)
                     .count();
-            return new ReadSummary(entries.revision(), entries.newestModRevision(), entries.all().size() + (int) held);
+            return new ReadSummary(
+                    entries.revision(),
+                    entries.newestModRevision(),
+                    entries.all().size() + (int) held);
         }
     }
 

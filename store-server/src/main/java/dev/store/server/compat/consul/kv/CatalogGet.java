@@ -80,7 +80,9 @@ record CatalogGet(int position, String kind, String node, String id) {
 
     /** Consul's error text for the case that nothing is found. */
     String notFoundMessage() {
-        String what = kind.equals(NODE) ? "" : (kind.equals(SERVICE) ? "service " : "check ") + ConsulJson.quoteForError(id) + " on ";
+        String what = kind.equals(NODE)
+                ? ""
+                : (kind.equals(SERVICE) ? "service " : "check ") + ConsulJson.quoteForError(id) + " on ";
         return what + "node " + ConsulJson.quoteForError(node) + " doesn't exist";
     }
 

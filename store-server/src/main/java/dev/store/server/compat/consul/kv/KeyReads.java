@@ -40,7 +40,8 @@ record KeyReads(
         Map<ByteString, KeyState> states, Map<Integer, List<KeyValue>> trees, Map<ByteString, KeyValue> sessions) {
 
     /** Reads on behalf of the caller. */
-    static CompletableFuture<KeyReads> asCaller(ConsulRequest request, List<KeyOp> ops, ConsulPermissions permissions, ReadOptions read) {
+    static CompletableFuture<KeyReads> asCaller(
+            ConsulRequest request, List<KeyOp> ops, ConsulPermissions permissions, ReadOptions read) {
         TxnRequest.Builder storeRequest =
                 TxnRequest.newBuilder().setNamespace(request.namespace()).setRead(read);
         Txn.Builder txn = storeRequest.getTxnBuilder();

@@ -60,7 +60,8 @@ public final class KeyRoutes {
                 .thenCompose(permissions -> get(request, key, false, permissions.selectors(key)));
     }
 
-    private CompletableFuture<ConsulResponse> get(ConsulRequest request, ByteString key, boolean all, List<KeySelector> keys) {
+    private CompletableFuture<ConsulResponse> get(
+            ConsulRequest request, ByteString key, boolean all, List<KeySelector> keys) {
         boolean keysOnly = request.params().has("keys");
         BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
         BlockingQueries.Watch watch = all ? KvChangeWatch.of(request, keys) : KvChangeWatch.ofKey(request, key, keys);
@@ -72,9 +73,11 @@ public final class KeyRoutes {
                 if (!all) {
                     entries.keep(key);
                 }
-                long index = Math.max(entries.modifyIndex(), indexes.of(selected, BlockingIndexCache.ReadSummary.of(entries), known));
+                long index = Math.max(
+                        entries.modifyIndex(), indexes.of(selected, BlockingIndexCache.ReadSummary.of(entries), known));
                 // Clients use the index of a key and its ModifyIndex interchangeably.
-                return render(request, key, entries).withIndex(all || entries.all().isEmpty() ? index : entries.modifyIndex());
+                return render(request, key, entries)
+                        .withIndex(all || entries.all().isEmpty() ? index : entries.modifyIndex());
             });
         });
     }
@@ -94,7 +97,8 @@ public final class KeyRoutes {
             return ConsulResponse.bytes(HttpData.wrap(
                     entries.all().iterator().next().entry().getValue().toByteArray()));
         }
-        return ConsulResponse.json(entries.estimatedBytes(), () -> ConsulJson.lazyArray(entries.all(), entry -> entry.json(true)));
+        return ConsulResponse.json(
+                entries.estimatedBytes(), () -> ConsulJson.lazyArray(entries.all(), entry -> entry.json(true)));
     }
 
     /** The distinct key names, each cut after the first separator that follows the prefix. */
@@ -151,12 +155,13 @@ public final class KeyRoutes {
     }
 
     private static CompletableFuture<ConsulResponse> write(ConsulRequest request, KeyOp op) {
-        return KvTxnRunner.run(request, List.of(op), KvTxnRunner.Mode.SINGLE_WRITE).thenApply(done -> {
-            String error = done.errors().get(op.position());
-            if (error != null && KvTxnEvaluator.isSessionError(error)) {
-                throw new ConsulException(500, error);
-            }
-            return ConsulResponse.bool(error == null);
-        });
+        return KvTxnRunner.run(request, List.of(op), KvTxnRunner.Mode.SINGLE_WRITE)
+                .thenApply(done -> {
+                    String error = done.errors().get(op.position());
+                    if (error != null && KvTxnEvaluator.isSessionError(error)) {
+                        throw new ConsulException(500, error);
+                    }
+                    return ConsulResponse.bool(error == null);
+                });
     }
 }

@@ -57,8 +57,8 @@ final class KeyTxn {
             return response(missingKeys).completed();
         }
         return readCatalog()
-                .thenCompose(read ->
-                        KvTxnRunner.run(request, ops, errors.isEmpty() ? KvTxnRunner.Mode.TRANSACTION : KvTxnRunner.Mode.DRY_RUN))
+                .thenCompose(read -> KvTxnRunner.run(
+                        request, ops, errors.isEmpty() ? KvTxnRunner.Mode.TRANSACTION : KvTxnRunner.Mode.DRY_RUN))
                 .thenApply(done -> {
                     errors.putAll(done.errors());
                     done.results()

@@ -32,7 +32,8 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
     private final CompletableFuture<Long> changed;
     private final boolean sessions;
 
-    private KvChangeWatch(ConsulRequest request, KeySelector keys, boolean sessions, long index, CompletableFuture<Long> changed) {
+    private KvChangeWatch(
+            ConsulRequest request, KeySelector keys, boolean sessions, long index, CompletableFuture<Long> changed) {
         this.request = request;
         this.keys = keys;
         this.index = index;
@@ -61,7 +62,8 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
     }
 
     private void watch(long from) {
-        ClientCall<WatchRequest, WatchResponse> call = request.store().newCall(WatchGrpc.getWatchMethod(), request.options());
+        ClientCall<WatchRequest, WatchResponse> call =
+                request.store().newCall(WatchGrpc.getWatchMethod(), request.options());
         ClientCalls.asyncBidiStreamingCall(call, this)
                 .onNext(WatchRequest.newBuilder()
                         .setCreate(WatchCreate.newBuilder()

@@ -42,7 +42,8 @@ final class KvEntries {
      *
      * @param keysOnly whether to omit the values
      */
-    static CompletableFuture<KvEntries> read(ConsulRequest request, ReadOptions read, KeySelector keys, boolean keysOnly) {
+    static CompletableFuture<KvEntries> read(
+            ConsulRequest request, ReadOptions read, KeySelector keys, boolean keysOnly) {
         Range range = Range.newBuilder()
                 .setKeys(keys)
                 .setKeysOnly(keysOnly)

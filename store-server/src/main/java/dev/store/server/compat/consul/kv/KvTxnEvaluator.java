@@ -167,8 +167,8 @@ final class KvTxnEvaluator {
                     + Long.toUnsignedString(op.index());
         }
         if (op.verb() == Verb.CHECK_SESSION && !op.session().equalsIgnoreCase(state.session())) {
-            return "failed session check for key " + name(op) + ", current session " + ConsulJson.quoteForError(state.session())
-                    + " != " + ConsulJson.quoteForError(op.session());
+            return "failed session check for key " + name(op) + ", current session "
+                    + ConsulJson.quoteForError(state.session()) + " != " + ConsulJson.quoteForError(op.session());
         }
         return addResult(op, state);
     }

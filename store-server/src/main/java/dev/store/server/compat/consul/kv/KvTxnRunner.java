@@ -124,10 +124,12 @@ final class KvTxnRunner {
         if (number > MAX_ATTEMPTS) {
             throw new ConsulException(
                     500,
-                    "other writers changed the keys during each of " + MAX_ATTEMPTS + " attempts; send the request again");
+                    "other writers changed the keys during each of " + MAX_ATTEMPTS
+                            + " attempts; send the request again");
         }
-        ReadOptions read =
-                ops.stream().anyMatch(op -> op.verb().writes()) ? ReadOptions.getDefaultInstance() : request.readOptions();
+        ReadOptions read = ops.stream().anyMatch(op -> op.verb().writes())
+                ? ReadOptions.getDefaultInstance()
+                : request.readOptions();
         return (writeOnly ? KeyReads.directly(request, ops) : KeyReads.asCaller(request, ops, permissions, read))
                 .thenCompose(stored -> request.backend()
                         .requireOwnSessions(request, KeyReads.sessions(ops, List.of(Verb.LOCK, Verb.UNLOCK)))
@@ -205,7 +207,8 @@ final class KvTxnRunner {
                 .setNamespace(request.namespace())
                 .setTxn(txn)
                 .build();
-        if (storeRequest.getSerializedSize() > Limits.REQUEST_BYTES || txn.getThenCount() >= ConsulKeys.TXN_OPERATIONS) {
+        if (storeRequest.getSerializedSize() > Limits.REQUEST_BYTES
+                || txn.getThenCount() >= ConsulKeys.TXN_OPERATIONS) {
             throw new ConsulException(
                     413,
                     "the request needs more than " + Limits.REQUEST_BYTES + " bytes or " + ConsulKeys.TXN_OPERATIONS

@@ -127,7 +127,8 @@ public record CatalogNode(
     /** The checks of the node itself, in the order of their ids. */
     public List<ObjectNode> checks() {
         List<ObjectNode> checks = new ArrayList<>(record == null ? List.of() : ConsulCheckJson.of(record));
-        if (agent && checks.stream().noneMatch(check -> ConsulCheckJson.id(check).equals(Nodes.CHECK))) {
+        if (agent
+                && checks.stream().noneMatch(check -> ConsulCheckJson.id(check).equals(Nodes.CHECK))) {
             checks.add(ConsulCheckJson.serfHealth(name, created));
             checks.sort(ConsulCheckJson.ORDER);
         }

@@ -224,8 +224,10 @@ public final class CheckTranslator {
                 http.addHeaders(HttpHeader.newBuilder().setName(name).setValue(value.textValue()));
             }
         }
-        if (!url.userInfo().isEmpty() && ConsulJson.field(headers, "Authorization").isMissingNode()) {
-            ByteString login = PercentDecoder.path(url.userInfo().contains(":") ? url.userInfo() : url.userInfo() + ":");
+        if (!url.userInfo().isEmpty()
+                && ConsulJson.field(headers, "Authorization").isMissingNode()) {
+            ByteString login =
+                    PercentDecoder.path(url.userInfo().contains(":") ? url.userInfo() : url.userInfo() + ":");
             http.addHeaders(HttpHeader.newBuilder()
                     .setName("Authorization")
                     .setValue("Basic " + Base64.getEncoder().encodeToString(login.toByteArray())));

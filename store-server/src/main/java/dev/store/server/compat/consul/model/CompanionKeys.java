@@ -53,7 +53,8 @@ public final class CompanionKeys {
 
     /** The key to which a companion key belongs. */
     public static ByteString of(ByteString companion) {
-        return companion.substring(0, companion.size() - (isMeta(companion) ? META : isHolder(companion) ? HOLDER : DELAY).size());
+        return companion.substring(
+                0, companion.size() - (isMeta(companion) ? META : isHolder(companion) ? HOLDER : DELAY).size());
     }
 
     /** Whether a key is internal, and hidden from Consul clients. */

@@ -45,7 +45,8 @@ public final class ConsulInstanceJson {
         StoredFields.object(instance.getAdapterFieldsMap(), StoredFields.TAGS)
                 .path("Tags")
                 .forEach(tag -> given.add(tag.asText()));
-        return !given.isEmpty() && ServiceDefinitionTranslator.registryTags(given).equals(instance.getTagsList())
+        return !given.isEmpty()
+                        && ServiceDefinitionTranslator.registryTags(given).equals(instance.getTagsList())
                 ? given
                 : instance.getTagsList();
     }

@@ -51,8 +51,7 @@ public final class KeyState {
     }
 
     /** The key after the operations so far; null if it does not exist. */
-    public @Nullable
-    KvEntry entry() {
+    public @Nullable KvEntry entry() {
         return entry;
     }
 

@@ -37,7 +37,8 @@ public final class KeyWrites {
     /** Removes the lock of a key without a lock delay. If no session holds the key, its delay key stays. */
     static TxnOp unlockIfHeld(ByteString key) {
         ByteString holder = CompanionKeys.holder(key);
-        return when(exists(CompanionKeys.only(holder), true), List.of(delete(holder), delete(CompanionKeys.delay(key))));
+        return when(
+                exists(CompanionKeys.only(holder), true), List.of(delete(holder), delete(CompanionKeys.delay(key))));
     }
 
     /** Attaches a delay key to another lease, unless the lock has changed hands since the key was read. */

@@ -187,7 +187,8 @@ public final class ServiceDefinitionTranslator {
         ObjectNode others = ConsulJson.object();
         ConsulJson.strings(service, "Meta").forEach((key, value) -> {
             if (key.equals(StoredFields.REASON)) {
-                throw ConsulException.badRequest("Invalid Service Meta: the key " + ConsulJson.quoteForError(key) + " is reserved");
+                throw ConsulException.badRequest(
+                        "Invalid Service Meta: the key " + ConsulJson.quoteForError(key) + " is reserved");
             }
             if (isPrintable(value)) {
                 instance.putMetadata(key, value);
@@ -226,7 +227,8 @@ public final class ServiceDefinitionTranslator {
         }
         if (!tagged.isEmpty()) {
             instance.putAdapterFields(
-                    StoredFields.TAGGED_ADDRESSES, ConsulJson.object().setAll(tagged).toString());
+                    StoredFields.TAGGED_ADDRESSES,
+                    ConsulJson.object().setAll(tagged).toString());
         }
     }
 

@@ -110,7 +110,9 @@ public record SessionChecks(ObjectNode fields, boolean dependsOnNode) {
             if (!check.isObject()) {
                 throw ConsulJson.typeError(SERVICE, check, "an object with an ID");
             }
-            checks.addObject().put("ID", ConsulJson.text(check, "ID")).put("Namespace", ConsulJson.text(check, "Namespace"));
+            checks.addObject()
+                    .put("ID", ConsulJson.text(check, "ID"))
+                    .put("Namespace", ConsulJson.text(check, "Namespace"));
         }
         return checks;
     }

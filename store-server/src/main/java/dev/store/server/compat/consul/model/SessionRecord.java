@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param deletes whether its keys are deleted when it is invalidated; otherwise they are released
  * @param ttl as the client wrote it; empty or zero if the session needs no renewal
  */
-public record SessionRecord(String name, String node, Duration lockDelay, boolean deletes, String ttl, SessionChecks checks) {
+public record SessionRecord(
+        String name, String node, Duration lockDelay, boolean deletes, String ttl, SessionChecks checks) {
     private static final int MAX_NAME = 1_024;
     private static final Duration MAX_DELAY = Duration.ofSeconds(60);
     private static final Duration MIN_TTL = Duration.ofSeconds(10);
@@ -62,7 +63,8 @@ public record SessionRecord(String name, String node, Duration lockDelay, boolea
     private static String ttl(String text) {
         Duration ttl = text.isEmpty() ? Duration.ZERO : GoDuration.parse(text);
         if (ttl == null) {
-            throw new ConsulException(500, "Session TTL " + ConsulJson.quoteForError(text) + " invalid: use a duration such as 30s");
+            throw new ConsulException(
+                    500, "Session TTL " + ConsulJson.quoteForError(text) + " invalid: use a duration such as 30s");
         }
         if (!ttl.isZero() && (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0)) {
             throw new ConsulException(

@@ -40,7 +40,8 @@ public final class TreeDeletion {
      */
     public static List<TxnOp> of(ByteString prefix, List<Lock> locks, Collection<ByteString> written) {
         List<TxnOp> ops = new ArrayList<>();
-        List<KeySpan> spared = new ArrayList<>(List.of(span(CompanionKeys.SESSIONS, successor(CompanionKeys.SESSIONS))));
+        List<KeySpan> spared =
+                new ArrayList<>(List.of(span(CompanionKeys.SESSIONS, successor(CompanionKeys.SESSIONS))));
         for (ByteString key : written) {
             spared.add(single(key));
             spared.add(CompanionKeys.companionsOf(key).getSpan());

@@ -76,7 +76,8 @@ public final class ConsulJson {
             return object();
         }
         if (!read.isObject()) {
-            throw ConsulException.badRequest("Request decode failed: " + sanitize(read.toString()) + " (expected: object)");
+            throw ConsulException.badRequest(
+                    "Request decode failed: " + sanitize(read.toString()) + " (expected: object)");
         }
         return read;
     }
@@ -173,8 +174,8 @@ public final class ConsulJson {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (!known.contains(field.getKey().replace("_", "").toLowerCase(Locale.ROOT))
                     && !isZero(field.getValue())) {
-                throw ConsulException.badRequest("Request decode failed: json: unknown field " + quoteForError(field.getKey())
-                        + "; Store does not support it here, so leave it out");
+                throw ConsulException.badRequest("Request decode failed: json: unknown field "
+                        + quoteForError(field.getKey()) + "; Store does not support it here, so leave it out");
             }
         }
     }

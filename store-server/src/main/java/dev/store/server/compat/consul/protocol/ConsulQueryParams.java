@@ -54,8 +54,7 @@ public final class ConsulQueryParams {
     }
 
     /** An unsigned integer; null if the parameter is absent. An empty value is an error. */
-    public @Nullable
-    Long unsigned(String name) {
+    public @Nullable Long unsigned(String name) {
         if (!has(name)) {
             return null;
         }
@@ -63,7 +62,8 @@ public final class ConsulQueryParams {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw ConsulException.badRequest("Invalid " + name + ": " + ConsulJson.quoteForError(text) + " is not a number");
+            throw ConsulException.badRequest(
+                    "Invalid " + name + ": " + ConsulJson.quoteForError(text) + " is not a number");
         }
     }
 
@@ -82,8 +82,7 @@ public final class ConsulQueryParams {
     }
 
     /** A duration in Go's syntax; null if the parameter is absent or empty. */
-    public @Nullable
-    Duration duration(String name) {
+    public @Nullable Duration duration(String name) {
         String text = text(name);
         if (text.isEmpty()) {
             return null;

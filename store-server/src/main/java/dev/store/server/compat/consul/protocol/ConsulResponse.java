@@ -78,8 +78,8 @@ public record ConsulResponse(
         if (tree == null) {
             return completed();
         }
-        Supplier<ConsulResponse> serialized =
-                () -> new ConsulResponse(status, null, HttpData.wrap(ConsulJson.write(tree.get(), pretty)), type, 0, index, headers);
+        Supplier<ConsulResponse> serialized = () -> new ConsulResponse(
+                status, null, HttpData.wrap(ConsulJson.write(tree.get(), pretty)), type, 0, index, headers);
         return estimatedBytes < LargeHttpResponses.BYTES
                 ? serialized.get().completed()
                 : CompletableFuture.supplyAsync(serialized, request.blockingTaskExecutor());

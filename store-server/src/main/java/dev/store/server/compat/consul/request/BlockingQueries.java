@@ -47,10 +47,12 @@ public final class BlockingQueries {
         if (index == 0) {
             return LargeHttpResponses.gather(request.context(), () -> query.execute(read, 0));
         }
-        Duration wait = given == null || given.isZero() ? DEFAULT_WAIT : given.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : given;
+        Duration wait =
+                given == null || given.isZero() ? DEFAULT_WAIT : given.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : given;
         CompletableFuture<Long> changed = new CompletableFuture<>();
-        var timer =
-                request.context().eventLoop().schedule(() -> changed.complete(0L), wait.toMillis(), TimeUnit.MILLISECONDS);
+        var timer = request.context()
+                .eventLoop()
+                .schedule(() -> changed.complete(0L), wait.toMillis(), TimeUnit.MILLISECONDS);
         watch.start(index, changed);
         return changed.whenComplete((revision, failure) -> timer.cancel(false)).thenCompose(revision -> {
             // This member has already applied the change, so the read is local unless the client asked for ?consistent.

@@ -87,8 +87,10 @@ public final class ConsulBackend {
     /** The caller's permissions. This checks none, so the route must go on to make an authorized call. */
     public CompletableFuture<ConsulPermissions> permissions(ConsulRequest request) {
         if (core.authorizer().table().mode() == AccessMode.ACCESS_MODE_OFF) {
-            Caller anonymous = Caller.anonymous(request.callerAddress(), Caller.STORE).in(request.namespace());
-            return CompletableFuture.completedFuture(new ConsulPermissions(anonymous, PermissionSet.ALL, PermissionSet.ALL));
+            Caller anonymous =
+                    Caller.anonymous(request.callerAddress(), Caller.STORE).in(request.namespace());
+            return CompletableFuture.completedFuture(
+                    new ConsulPermissions(anonymous, PermissionSet.ALL, PermissionSet.ALL));
         }
         return permissions(request, calls.identify(request.context()));
     }
@@ -96,19 +98,22 @@ public final class ConsulBackend {
     /** Fails unless the caller has a permission on at least one service of the namespace. */
     public CompletableFuture<ConsulPermissions> requireSomeService(ConsulRequest request) {
         String namespace = namespace(request);
-        return authorize(request, (permissions, caller) -> permissions.requireSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
+        return authorize(
+                request, (permissions, caller) -> permissions.requireSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
     }
 
     /** Fails unless the caller may perform the action on the service. */
-    public CompletableFuture<ConsulPermissions> requireService(ConsulRequest request, AccessAction action, String service) {
-        RequiredPermission demand =
-                new RequiredPermission(List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.of(service));
+    public CompletableFuture<ConsulPermissions> requireService(
+            ConsulRequest request, AccessAction action, String service) {
+        RequiredPermission demand = new RequiredPermission(
+                List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.of(service));
         return authorize(request, (permissions, caller) -> permissions.require(demand));
     }
 
     /** Fails unless the caller may read all services of the namespace. */
     public CompletableFuture<ConsulPermissions> requireAllServices(ConsulRequest request) {
-        RequiredPermission all = RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.ALL);
+        RequiredPermission all =
+                RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.ALL);
         return authorize(request, (permissions, caller) -> permissions.require(all));
     }
 
@@ -129,7 +134,8 @@ public final class ConsulBackend {
         });
     }
 
-    private CompletableFuture<ConsulPermissions> authorize(ConsulRequest request, BiConsumer<PermissionSet, Caller> check) {
+    private CompletableFuture<ConsulPermissions> authorize(
+            ConsulRequest request, BiConsumer<PermissionSet, Caller> check) {
         return permissions(request, calls.authorize(request.context(), check));
     }
 
@@ -137,7 +143,8 @@ public final class ConsulBackend {
         return request.onEventLoop(sender).thenApply(admitted -> {
             AccessTable table = core.authorizer().table();
             Caller caller = admitted.in(request.namespace());
-            PermissionSet granted = table.mode() == AccessMode.ACCESS_MODE_OFF ? PermissionSet.ALL : table.permissions(caller);
+            PermissionSet granted =
+                    table.mode() == AccessMode.ACCESS_MODE_OFF ? PermissionSet.ALL : table.permissions(caller);
             return new ConsulPermissions(caller, granted, table.effectivePermissions(caller));
         });
     }
@@ -155,7 +162,8 @@ public final class ConsulBackend {
     /** Finds instances for a caller, after a linearizable read. */
     public CompletableFuture<InstanceIdLookup> instanceLookup(ConsulRequest request, ConsulPermissions permissions) {
         return awaitFresh(request, ReadOptions.getDefaultInstance())
-                .thenApply(revision -> new InstanceIdLookup(services, permissions, request.callerAddress(), revision, deregistered));
+                .thenApply(revision ->
+                        new InstanceIdLookup(services, permissions, request.callerAddress(), revision, deregistered));
     }
 
     /** Whether all members support node records and per-check options. */

@@ -53,12 +53,13 @@ public record ConsulPermissions(Caller caller, PermissionSet granted, Permission
 
     /** Whether an action on a service would be allowed. */
     public boolean allows(AccessAction action, String service) {
-        return enforced.allows(
-                new RequiredPermission(List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
+        return enforced.allows(new RequiredPermission(
+                List.of(action), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 
     public boolean mayWriteNodes() {
-        return granted.allows(RequiredPermission.write(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameRange.of(Instances.NODES)));
+        return granted.allows(
+                RequiredPermission.write(AccessKind.ACCESS_KIND_SERVICES, namespace(), NameRange.of(Instances.NODES)));
     }
 
     public boolean mayReadAllServices() {
@@ -67,6 +68,7 @@ public record ConsulPermissions(Caller caller, PermissionSet granted, Permission
 
     /** Whether the caller may know that a service exists. */
     public boolean mayKnowOf(String service) {
-        return enforced.allows(RequiredPermission.any(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
+        return enforced.allows(
+                RequiredPermission.any(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 }

@@ -65,8 +65,8 @@ public record ConsulRequest(
         if (!member.settings().serves(requested)) {
             throw new ConsulException(
                     500,
-                    "No path to datacenter: " + field + " is " + ConsulJson.quoteForError(requested) + "; leave it out or use "
-                            + datacenter());
+                    "No path to datacenter: " + field + " is " + ConsulJson.quoteForError(requested)
+                            + "; leave it out or use " + datacenter());
         }
     }
 
@@ -82,8 +82,8 @@ public record ConsulRequest(
 
     private static void requireDefaultPartition(String partition) {
         if (!partition.isEmpty() && !partition.equals("default")) {
-            throw ConsulException.badRequest(
-                    "partition: " + ConsulJson.quoteForError(partition) + " does not exist; Store has no admin partitions");
+            throw ConsulException.badRequest("partition: " + ConsulJson.quoteForError(partition)
+                    + " does not exist; Store has no admin partitions");
         }
     }
 
@@ -130,7 +130,8 @@ public record ConsulRequest(
     /** Makes a server-streaming call, and completes after the last response. */
     public <Q, A> CompletableFuture<Void> stream(MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         CompletableFuture<Void> end = new CompletableFuture<>();
-        ClientCalls.asyncServerStreamingCall(store.newCall(method, options()), request, new ForwardingObserver<>(each, end));
+        ClientCalls.asyncServerStreamingCall(
+                store.newCall(method, options()), request, new ForwardingObserver<>(each, end));
         return end;
     }
 

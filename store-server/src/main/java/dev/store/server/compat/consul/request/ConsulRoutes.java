@@ -57,8 +57,7 @@ public final class ConsulRoutes {
     }
 
     /** Finds the route for a path; null if there is none. */
-    public @Nullable
-    Match find(String path) {
+    public @Nullable Match find(String path) {
         Route exact = routes.get(path);
         if (exact != null) {
             return new Match(exact, "");

@@ -28,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node
  */
-public record InstanceIdLookup(ServiceDirectory services, ConsulPermissions permissions, String host, long revision, DeregisteredIds deregistered) {
+public record InstanceIdLookup(
+        ServiceDirectory services,
+        ConsulPermissions permissions,
+        String host,
+        long revision,
+        DeregisteredIds deregistered) {
     private static final List<String> IMPLIED_CHECKS = List.of("service:", "_service_maintenance:");
 
     public String namespace() {
@@ -48,14 +53,12 @@ public record InstanceIdLookup(ServiceDirectory services, ConsulPermissions perm
     }
 
     /** The record of a node; null if it has none. */
-    public @Nullable
-    ResolvedInstance record(String node) {
+    public @Nullable ResolvedInstance record(String node) {
         return services.node(namespace(), node);
     }
 
     /** A node as the caller can see it; null if there is none. The caller's own node always exists. */
-    public @Nullable
-    CatalogNode node(String name) {
+    public @Nullable CatalogNode node(String name) {
         CatalogNode found = CatalogNode.find(services, namespace(), name, permissions::mayKnowOf);
         return found == null && name.equals(host) ? CatalogNode.ofHost(host) : found;
     }

@@ -58,11 +58,13 @@ public final class LocalLockState {
     }
 
     /** The keys of a prefix that have a delay key. The scan is skipped for a caller whose deletion will be refused. */
-    public CompletableFuture<List<TreeDeletion.Lock>> locks(ConsulRequest request, ConsulPermissions permissions, ByteString prefix) {
+    public CompletableFuture<List<TreeDeletion.Lock>> locks(
+            ConsulRequest request, ConsulPermissions permissions, ByteString prefix) {
         String namespace = permissions.namespace();
         if (!permissions
                 .enforced()
-                .allows(RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(CompanionKeys.prefix(prefix))))) {
+                .allows(RequiredPermission.write(
+                        AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(CompanionKeys.prefix(prefix))))) {
             return CompletableFuture.completedFuture(List.of());
         }
         Scope scope = Scope.user(namespace);
@@ -74,8 +76,8 @@ public final class LocalLockState {
                     ByteString found = ScopedKey.key(cursor.scopedKey());
                     if (CompanionKeys.isDelay(found) && CompanionKeys.of(found).startsWith(prefix)) {
                         ByteString key = CompanionKeys.of(found);
-                        boolean held =
-                                view.get(scope.key(CompanionKeys.holder(key)), 0).isPresent();
+                        boolean held = view.get(scope.key(CompanionKeys.holder(key)), 0)
+                                .isPresent();
                         if (locks.size() < ConsulKeys.TXN_OPERATIONS || (!held && locks.size() < Limits.LEASE_KEYS)) {
                             locks.add(new TreeDeletion.Lock(key, held));
                         }

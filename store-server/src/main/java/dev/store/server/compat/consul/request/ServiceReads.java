@@ -130,14 +130,15 @@ public final class ServiceReads {
                 .setService(service)
                 .setEvery(true)
                 .build();
-        return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest).thenApply(response -> {
-            LargeHttpResponses.need(request.context(), estimatedBytes(response.getInstancesList()));
-            return new Result(
-                    response.getInstancesList(),
-                    List.of(),
-                    response.getLastChangeRevision(),
-                    response.getHeader().getRevision());
-        });
+        return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest)
+                .thenApply(response -> {
+                    LargeHttpResponses.need(request.context(), estimatedBytes(response.getInstancesList()));
+                    return new Result(
+                            response.getInstancesList(),
+                            List.of(),
+                            response.getLastChangeRevision(),
+                            response.getHeader().getRevision());
+                });
     }
 
     /** Reads only the revision of a service's last change, without its instances. */
@@ -170,7 +171,11 @@ public final class ServiceReads {
     }
 
     private static CompletableFuture<Result> gather(
-            ConsulRequest request, ReadOptions read, ConsulPermissions permissions, Predicate<InstanceState> wanted, boolean whole) {
+            ConsulRequest request,
+            ReadOptions read,
+            ConsulPermissions permissions,
+            Predicate<InstanceState> wanted,
+            boolean whole) {
         ConsulBackend backend = request.backend();
         String namespace = permissions.namespace();
         return backend.awaitFresh(request, read)

@@ -58,7 +58,9 @@ final class SessionDestruction {
                 .thenCompose(lease -> delayKeys())
                 .thenCompose(keys -> keys.isEmpty()
                         ? revokeLeases()
-                        : request.backend().requireOwnSessions(request, List.of(id)).thenCompose(own -> revokeWithDelay(keys)))
+                        : request.backend()
+                                .requireOwnSessions(request, List.of(id))
+                                .thenCompose(own -> revokeWithDelay(keys)))
                 .handle((done, failure) -> {
                     if (failure != null && !ConsulException.hasCode(failure, ErrorCode.LEASE_NOT_FOUND)) {
                         throw ConsulException.of(failure);
@@ -105,8 +107,8 @@ final class SessionDestruction {
                         }
                     })
                     .thenCompose(done -> revokeLeases())
-                    .thenCompose(done -> request.onEventLoop(
-                            request.member().expireShortDelay(ConsulBackend.namespace(request), lease, session.effectiveLockDelay())));
+                    .thenCompose(done -> request.onEventLoop(request.member()
+                            .expireShortDelay(ConsulBackend.namespace(request), lease, session.effectiveLockDelay())));
         });
     }
 
@@ -116,7 +118,9 @@ final class SessionDestruction {
                 .<Void>thenApply(done -> null)
                 .exceptionallyCompose(failure -> ConsulException.hasCode(failure, ErrorCode.QUOTA_EXCEEDED)
                                 || ConsulException.hasCode(failure, ErrorCode.QUOTA_RATE)
-                        ? request.backend().grantBeyondQuota(request, lease, ttlMs).thenApply(done -> null)
+                        ? request.backend()
+                                .grantBeyondQuota(request, lease, ttlMs)
+                                .thenApply(done -> null)
                         : CompletableFuture.failedFuture(failure));
     }
 

@@ -134,8 +134,8 @@ public final class SessionInvalidator {
         for (int from = 0; from == 0 || from < keys.size(); from += SessionDestruction.KEYS_PER_TXN) {
             int to = Math.min(keys.size(), from + SessionDestruction.KEYS_PER_TXN);
             Command.Builder command = LocalLockState.JOB.in(namespace).command();
-            Txn.Builder txn =
-                    command.getTxnBuilder().addCompares(KeyWrites.exists(CompanionKeys.only(watched.id.watchedKey()), true));
+            Txn.Builder txn = command.getTxnBuilder()
+                    .addCompares(KeyWrites.exists(CompanionKeys.only(watched.id.watchedKey()), true));
             keys.subList(from, to).forEach(key -> txn.addThen(KeyWrites.moveDelay(key, delayLease)));
             if (from == 0 && to > 0) {
                 command.addGrants(

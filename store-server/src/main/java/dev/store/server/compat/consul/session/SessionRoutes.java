@@ -84,8 +84,8 @@ public final class SessionRoutes {
                         ? request.backend().requireSomeService(request)
                         : request.backend().permissions(request))
                 .thenCompose(permissions -> request.member().withFreshServices(request, () -> {
-                    NodeHealth health =
-                            new NodeHealth(request.backend().services(), permissions.namespace(), permissions::mayKnowOf);
+                    NodeHealth health = new NodeHealth(
+                            request.backend().services(), permissions.namespace(), permissions::mayKnowOf);
                     health.problem(session).ifPresent(problem -> {
                         throw new ConsulException(500, problem);
                     });
@@ -103,7 +103,9 @@ public final class SessionRoutes {
         }
         return grant(request, id.lease(), ttl)
                 .thenCompose(done -> grant(
-                        request, id.delayLease(), ttl + session.effectiveLockDelay().toMillis()))
+                        request,
+                        id.delayLease(),
+                        ttl + session.effectiveLockDelay().toMillis()))
                 .thenCompose(done -> request.call(KVGrpc.getTxnMethod(), keys.build()))
                 .thenApply(done -> ConsulResponse.json(ConsulJson.object().put("ID", id.text())))
                 .exceptionallyCompose(failure -> abandon(request, id, failure));
@@ -141,7 +143,8 @@ public final class SessionRoutes {
     }
 
     private static ConsulException unknown(String name) {
-        return ConsulException.notFound("Session id '" + ConsulJson.quoteForError(name).replace("\"", "") + "' not found");
+        return ConsulException.notFound(
+                "Session id '" + ConsulJson.quoteForError(name).replace("\"", "") + "' not found");
     }
 
     private CompletableFuture<ConsulResponse> info(ConsulRequest request) {
@@ -153,9 +156,11 @@ public final class SessionRoutes {
         return list(request, id.key(), false, session -> true);
     }
 
-    private CompletableFuture<ConsulResponse> list(ConsulRequest request, ByteString key, boolean all, Predicate<SessionRecord> wanted) {
-        KeySelector keys =
-                all ? CompanionKeys.prefix(key) : KeySelector.newBuilder().setKey(key).build();
+    private CompletableFuture<ConsulResponse> list(
+            ConsulRequest request, ByteString key, boolean all, Predicate<SessionRecord> wanted) {
+        KeySelector keys = all
+                ? CompanionKeys.prefix(key)
+                : KeySelector.newBuilder().setKey(key).build();
         return BlockingQueries.execute(request, KvChangeWatch.ofSessions(request, keys), (read, known) -> {
             List<KeyValue> found = new ArrayList<>();
             long[] revision = {0};
@@ -182,9 +187,11 @@ public final class SessionRoutes {
                                 .mapToLong(KeyValue::getModRevision)
                                 .max()
                                 .orElse(0);
-                        BlockingIndexCache.ReadSummary seen = new BlockingIndexCache.ReadSummary(revision[0], newest, found.size());
+                        BlockingIndexCache.ReadSummary seen =
+                                new BlockingIndexCache.ReadSummary(revision[0], newest, found.size());
                         return ConsulResponse.json(list)
-                                .withIndex(indexes.of(new BlockingIndexCache.Selection(request.namespace(), key, all), seen, known));
+                                .withIndex(indexes.of(
+                                        new BlockingIndexCache.Selection(request.namespace(), key, all), seen, known));
                     });
         });
     }

@@ -80,7 +80,10 @@ public final class EtcdAuth implements BindableService {
                 .unary(AuthGrpc.getAuthStatusMethod(), MethodPermission.open(), this::status)
                 .unary(AuthGrpc.getAuthenticateMethod(), MethodPermission.login(), this::authenticate)
                 .unary(AuthGrpc.getUserAddMethod(), write(), this::add)
-                .unary(AuthGrpc.getUserGetMethod(), EtcdMethodPermissions.ofSelf(AuthUserGetRequest::getName), this::get)
+                .unary(
+                        AuthGrpc.getUserGetMethod(),
+                        EtcdMethodPermissions.ofSelf(AuthUserGetRequest::getName),
+                        this::get)
                 .unary(AuthGrpc.getUserListMethod(), read(), this::list)
                 .unary(AuthGrpc.getUserDeleteMethod(), write(), this::delete)
                 .unary(AuthGrpc.getUserChangePasswordMethod(), write(), this::changePassword)

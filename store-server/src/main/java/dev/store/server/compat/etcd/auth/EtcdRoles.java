@@ -95,7 +95,8 @@ final class EtcdRoles {
             }
             return AuthRoleGetResponse.newBuilder()
                     .setHeader(headers.at(view.revision()))
-                    .addAllPerm(request.getRole().equals(RoleNames.ROOT) ? List.of(ALL_KEYS) : EtcdPermissions.of(grants))
+                    .addAllPerm(
+                            request.getRole().equals(RoleNames.ROOT) ? List.of(ALL_KEYS) : EtcdPermissions.of(grants))
                     .build();
         });
     }

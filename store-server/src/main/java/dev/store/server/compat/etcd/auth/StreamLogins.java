@@ -67,7 +67,8 @@ public final class StreamLogins implements ServerInterceptor {
     }
 
     /** Stops the renewal when the call closes. gRPC calls exactly one of {@code onCancel} and {@code onComplete}. */
-    private static final class RenewingListener<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
+    private static final class RenewingListener<Q>
+            extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
         private final Runnable release;
 
         RenewingListener(ServerCall.Listener<Q> listener, Runnable release) {

@@ -49,17 +49,28 @@ public final class EtcdElections implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ElectionGrpc.getServiceDescriptor(), Caller.ETCD)
-                .serve(ElectionGrpc.getCampaignMethod(), EtcdMethodPermissions.joinQueue(request -> request.getName()), this::campaign)
+                .serve(
+                        ElectionGrpc.getCampaignMethod(),
+                        EtcdMethodPermissions.joinQueue(request -> request.getName()),
+                        this::campaign)
                 .unary(
                         ElectionGrpc.getProclaimMethod(),
-                        EtcdMethodPermissions.write(request -> request.getLeader().getKey()),
+                        EtcdMethodPermissions.write(
+                                request -> request.getLeader().getKey()),
                         this::proclaim)
                 .unary(
                         ElectionGrpc.getResignMethod(),
-                        EtcdMethodPermissions.write(request -> request.getLeader().getKey()),
+                        EtcdMethodPermissions.write(
+                                request -> request.getLeader().getKey()),
                         this::resign)
-                .unary(ElectionGrpc.getLeaderMethod(), EtcdMethodPermissions.readLeader(request -> request.getName()), this::leader)
-                .serve(ElectionGrpc.getObserveMethod(), EtcdMethodPermissions.readLeader(request -> request.getName()), this::observe)
+                .unary(
+                        ElectionGrpc.getLeaderMethod(),
+                        EtcdMethodPermissions.readLeader(request -> request.getName()),
+                        this::leader)
+                .serve(
+                        ElectionGrpc.getObserveMethod(),
+                        EtcdMethodPermissions.readLeader(request -> request.getName()),
+                        this::observe)
                 .bound();
     }
 

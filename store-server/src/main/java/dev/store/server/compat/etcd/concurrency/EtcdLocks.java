@@ -34,8 +34,14 @@ public final class EtcdLocks implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LockGrpc.getServiceDescriptor(), Caller.ETCD)
-                .serve(LockGrpc.getLockMethod(), EtcdMethodPermissions.joinQueue(request -> request.getName()), this::lock)
-                .unary(LockGrpc.getUnlockMethod(), EtcdMethodPermissions.write(request -> request.getKey()), this::unlock)
+                .serve(
+                        LockGrpc.getLockMethod(),
+                        EtcdMethodPermissions.joinQueue(request -> request.getName()),
+                        this::lock)
+                .unary(
+                        LockGrpc.getUnlockMethod(),
+                        EtcdMethodPermissions.write(request -> request.getKey()),
+                        this::unlock)
                 .bound();
     }
 

@@ -75,7 +75,8 @@ public final class EtcdWaitQueue {
      * @param predecessor the key directly ahead in the queue; null if the position is first
      * @param exists whether the position's key still exists
      */
-    record PositionState(long revision, boolean exists, @Nullable ByteString predecessor) {}
+    record PositionState(
+            long revision, boolean exists, @Nullable ByteString predecessor) {}
 
     EtcdContext context() {
         return context;
@@ -124,10 +125,13 @@ public final class EtcdWaitQueue {
     }
 
     /** Sets the value of a position's key. The transaction does not succeed if the key no longer exists. */
-    CompletableFuture<CommandResult> setValue(Caller caller, ByteString key, long createRevision, long lease, ByteString value) {
+    CompletableFuture<CommandResult> setValue(
+            Caller caller, ByteString key, long createRevision, long lease, ByteString value) {
         return commit(
                 caller,
-                Txn.newBuilder().addCompares(EtcdTxnTranslator.createdAt(key, createRevision)).addThen(putOp(key, lease, value)));
+                Txn.newBuilder()
+                        .addCompares(EtcdTxnTranslator.createdAt(key, createRevision))
+                        .addThen(putOp(key, lease, value)));
     }
 
     /** Leaves a queue by deleting the key, if it still has this create revision. */

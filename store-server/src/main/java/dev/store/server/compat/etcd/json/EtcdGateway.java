@@ -76,8 +76,8 @@ final class EtcdGateway implements HttpService {
         if (UNBOUNDED.contains(method.getFullMethodName())) {
             RequestTimeouts.cancelWhenInputCloses(context);
         }
-        return HttpResponse.of(
-                RequestTimeouts.readBodyThenWait(context, request).thenApply(unaryResponse -> call(context, method, unaryResponse)));
+        return HttpResponse.of(RequestTimeouts.readBodyThenWait(context, request)
+                .thenApply(unaryResponse -> call(context, method, unaryResponse)));
     }
 
     private HttpResponse call(
@@ -87,17 +87,20 @@ final class EtcdGateway implements HttpService {
             requests = JsonMessages.parse(
                     (PrototypeMarshaller<Message>) method.getRequestMarshaller(), request.contentUtf8());
         } catch (IllegalArgumentException e) {
-            return HttpErrors.response(Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
+            return HttpErrors.response(
+                    Status.Code.INVALID_ARGUMENT, Objects.requireNonNullElse(e.getMessage(), "body"));
         }
         if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
-            return unaryResponse(LargeHttpResponses.withPermit(context, () -> AdapterCalls.call(newCall(context, method), requests.get(0))
-                    .thenCompose(response -> written(context, response))));
+            return unaryResponse(LargeHttpResponses.withPermit(
+                    context, () -> AdapterCalls.call(newCall(context, method), requests.get(0))
+                            .thenCompose(response -> written(context, response))));
         }
         ClientCall<Message, Message> call = newCall(context, method);
         HttpResponse response =
                 switch (method.getType()) {
                     case UNARY ->
-                        unaryResponse(AdapterCalls.call(call, requests.get(0)).thenCompose(reply -> written(context, reply)));
+                        unaryResponse(
+                                AdapterCalls.call(call, requests.get(0)).thenCompose(reply -> written(context, reply)));
                     default -> stream(method, call, requests);
                 };
         // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.

@@ -93,7 +93,8 @@ public final class EtcdKv implements BindableService {
         EtcdRangeStream.check(request);
         EtcdRangeStream stream = new EtcdRangeStream(context, request, call);
         stream.listen();
-        var unused = initialRevision.beforeRead(request.getSerializable(), () -> reads.fresh(options(request.getSerializable())))
+        var unused = initialRevision
+                .beforeRead(request.getSerializable(), () -> reads.fresh(options(request.getSerializable())))
                 .whenComplete((revision, failure) -> {
                     if (failure == null) {
                         stream.start();
@@ -146,7 +147,8 @@ public final class EtcdKv implements BindableService {
         }
         return initialRevision.beforeRead(
                 EtcdTxnTranslator.isSerializable(request),
-                () -> read(caller, EtcdTxnTranslator.isSerializable(request), (view, budget) -> new ReadOnlyTxn(view, budget)
+                () -> read(caller, EtcdTxnTranslator.isSerializable(request), (view, budget) -> new ReadOnlyTxn(
+                                view, budget)
                         .evaluate(request, headers.at(view.revision()))));
     }
 
@@ -172,7 +174,8 @@ public final class EtcdKv implements BindableService {
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
         Command built = command.setEtcdRules(true).build();
         Duration left = CallDeadline.remaining();
-        return initialRevision.before(() -> context.upgrade().await(built).thenCompose(admitted -> replica.propose(built, left)))
+        return initialRevision
+                .before(() -> context.upgrade().await(built).thenCompose(admitted -> replica.propose(built, left)))
                 .thenApply(UnaryResponses::successful);
     }
 

@@ -64,7 +64,10 @@ public final class EtcdLeases implements BindableService {
                 .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), MethodPermission.readLeases(), this::leaseTimeToLive)
                 .unary(LeaseGrpc.getLeaseLeasesMethod(), MethodPermission.readLeases(), this::leaseLeases)
                 .pipelined(
-                        LeaseGrpc.getLeaseKeepAliveMethod(), MethodPermission.writeLeases(), MAX_KEEP_ALIVES_IN_FLIGHT, this::leaseKeepAlive)
+                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        MethodPermission.writeLeases(),
+                        MAX_KEEP_ALIVES_IN_FLIGHT,
+                        this::leaseKeepAlive)
                 .bound();
     }
 
@@ -154,7 +157,8 @@ public final class EtcdLeases implements BindableService {
         return context.reads().large(EtcdContext.atLeast(reply.getRevision()), view -> {
             String method = LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName();
             guard.requireReadableKeys(caller, method, context.replica().lease(request.getID()).stream());
-            return response.addAllKeys(VisibleLeases.to(caller, context.replica()).keys(request.getID()))
+            return response.addAllKeys(
+                            VisibleLeases.to(caller, context.replica()).keys(request.getID()))
                     .build();
         });
     }

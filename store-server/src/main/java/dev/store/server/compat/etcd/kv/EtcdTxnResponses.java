@@ -60,7 +60,8 @@ final class EtcdTxnResponses {
     }
 
     private TxnResponse translate(TxnRequest request, TxnResult result, ResponseHeader header) {
-        TxnResponse.Builder response = TxnResponse.newBuilder().setHeader(header).setSucceeded(result.getSucceeded());
+        TxnResponse.Builder response =
+                TxnResponse.newBuilder().setHeader(header).setSucceeded(result.getSucceeded());
         List<RequestOp> branch = result.getSucceeded() ? request.getSuccessList() : request.getFailureList();
         for (int i = 0; i < branch.size(); i++) {
             response.addResponses(translate(branch.get(i), result.getResults(i)));
@@ -82,7 +83,8 @@ final class EtcdTxnResponses {
             case RANGE -> response.setResponseRange(range(op.getRequestRange(), result.getRange(), header()));
             // etcd leaves the header of a nested transaction empty.
             case TXN ->
-                response.setResponseTxn(translate(op.getRequestTxn(), result.getTxn(), ResponseHeader.getDefaultInstance()));
+                response.setResponseTxn(
+                        translate(op.getRequestTxn(), result.getTxn(), ResponseHeader.getDefaultInstance()));
             case RESULT_NOT_SET -> throw new IllegalStateException("txn result: none for " + op.getRequestCase());
         }
         return response.build();
@@ -105,8 +107,9 @@ final class EtcdTxnResponses {
         }
         Stream<KeyValue> entries = result.getEntriesList().stream().map(EtcdKeyValues::of);
         if (RangeOrder.sortsFirstKeysOnly(request)) {
-            entries =
-                    entries.sorted(RangeOrder.of(request)).limit(limit).map(entry -> RangeOrder.forResponse(request, entry));
+            entries = entries.sorted(RangeOrder.of(request))
+                    .limit(limit)
+                    .map(entry -> RangeOrder.forResponse(request, entry));
         }
         return RangeResponse.newBuilder()
                 .setHeader(header)

@@ -35,7 +35,8 @@ final class RangeBudget implements AutoCloseable {
      * times, so it gets no more than a page.
      */
     static RangeBudget of(Caller caller) {
-        long available = caller.route().isEmpty() ? 2 * ResponseMemory.ofProcess().maxBytes() : 0;
+        long available =
+                caller.route().isEmpty() ? 2 * ResponseMemory.ofProcess().maxBytes() : 0;
         long maxBytes = Math.max(Limits.ETCD_RANGE_BYTES, Math.min(available, Limits.ETCD_WHOLE_RANGE_BYTES));
         return new RangeBudget(Limits.ETCD_RANGE_BYTES, maxBytes, OVERSIZED);
     }

@@ -12,7 +12,12 @@ import java.util.concurrent.Executor;
  * @param executor runs the short tasks of streams and of waiting calls
  */
 public record EtcdContext(
-        Replica replica, Reads reads, EtcdHeaders headers, InitialRevision initialRevision, FeatureLevelBarrier upgrade, Executor executor) {
+        Replica replica,
+        Reads reads,
+        EtcdHeaders headers,
+        InitialRevision initialRevision,
+        FeatureLevelBarrier upgrade,
+        Executor executor) {
     /** Options for a local read that waits until this member has applied a revision. */
     public static ReadOptions atLeast(long revision) {
         return ReadOptions.newBuilder()

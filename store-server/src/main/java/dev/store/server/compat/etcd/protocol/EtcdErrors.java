@@ -176,7 +176,9 @@ public final class EtcdErrors {
             case MEMBER_NOT_FOUND -> memberNotFound();
             case MEMBER_EXISTS -> error(FAILED_PRECONDITION, "etcdserver: Peer URLs already exists");
             case LEARNER_NOT_READY ->
-                error(FAILED_PRECONDITION, "etcdserver: can only promote a learner member which is in sync with leader");
+                error(
+                        FAILED_PRECONDITION,
+                        "etcdserver: can only promote a learner member which is in sync with leader");
             case UNSAFE_MEMBERSHIP ->
                 error(FAILED_PRECONDITION, "etcdserver: re-configuration failed due to not enough started members");
             case TOO_LARGE ->

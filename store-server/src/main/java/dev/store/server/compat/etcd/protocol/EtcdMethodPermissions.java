@@ -22,16 +22,18 @@ import java.util.function.Function;
 public final class EtcdMethodPermissions {
     private static final AccessKind KEYS = AccessKind.ACCESS_KIND_KEYS;
 
-    private static final RequiredPermission ACCESS = RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
+    private static final RequiredPermission ACCESS =
+            RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_READ);
 
-    public static final MethodPermission<RangeRequest> RANGE =
-            MethodPermission.read(KEYS, request -> NameRange.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
+    public static final MethodPermission<RangeRequest> RANGE = MethodPermission.read(
+            KEYS, request -> NameRange.of(KeySelection.of(request.getKey(), request.getRangeEnd())));
 
-    public static final MethodPermission<PutRequest> PUT = MethodPermission.writes(
-            (permissions, caller, request) -> RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.put(request)));
+    public static final MethodPermission<PutRequest> PUT = MethodPermission.writes((permissions, caller, request) ->
+            RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.put(request)));
 
-    public static final MethodPermission<DeleteRangeRequest> DELETE = MethodPermission.writes(
-            (permissions, caller, request) -> RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.delete(request)));
+    public static final MethodPermission<DeleteRangeRequest> DELETE =
+            MethodPermission.writes((permissions, caller, request) ->
+                    RequestAuthorizer.require(permissions, caller.namespace(), EtcdTxnTranslator.delete(request)));
 
     public static final MethodPermission<TxnRequest> TXN = new MethodPermission<>(
             (permissions, caller, request) -> {
@@ -42,23 +44,26 @@ public final class EtcdMethodPermissions {
             request -> !TxnRequests.writes(EtcdTxnTranslator.txn(request)),
             false);
 
-    public static final MethodPermission<WatchRequest> WATCH = MethodPermission.<WatchRequest>reads((permissions, caller, request) -> {
-                if (request.hasCreateRequest()) {
-                    requireWatch(permissions, caller.namespace(), request);
-                } else {
-                    permissions.requireAny();
-                }
-            })
+    public static final MethodPermission<WatchRequest> WATCH = MethodPermission.<WatchRequest>reads(
+                    (permissions, caller, request) -> {
+                        if (request.hasCreateRequest()) {
+                            requireWatch(permissions, caller.namespace(), request);
+                        } else {
+                            permissions.requireAny();
+                        }
+                    })
             .perRequest();
 
     /** Every known caller may list alarms. The other actions are for operators. */
-    public static final MethodPermission<AlarmRequest> ALARM = MethodPermission.reads((permissions, caller, request) -> {
-        if (request.getAction() == AlarmRequest.AlarmAction.GET) {
-            permissions.requireAny();
-        } else {
-            permissions.require(RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
-        }
-    });
+    public static final MethodPermission<AlarmRequest> ALARM =
+            MethodPermission.reads((permissions, caller, request) -> {
+                if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+                    permissions.requireAny();
+                } else {
+                    permissions.require(
+                            RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
+                }
+            });
 
     private EtcdMethodPermissions() {}
 

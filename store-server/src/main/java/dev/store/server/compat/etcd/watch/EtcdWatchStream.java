@@ -45,7 +45,8 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private long nextId;
 
     /** The collaborators that all streams share. */
-    record Context(Replica replica, WatchHub hub, WatchLimits limits, EtcdHeaders headers, InitialRevision initialRevision) {}
+    record Context(
+            Replica replica, WatchHub hub, WatchLimits limits, EtcdHeaders headers, InitialRevision initialRevision) {}
 
     /** One watch, with the state that decides which responses its client gets. */
     private static final class WatchState {
@@ -145,7 +146,8 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
                 ? events.events()
                 : EtcdEventEncoder.withoutCompactedPrevious(events.events(), watching.compactRevision);
         call().onNext(WatchFrame.of(
-                headerEncoder.of(id, events.revision(), events.fragment()), list.asField(WatchResponse.EVENTS_FIELD_NUMBER)));
+                headerEncoder.of(id, events.revision(), events.fragment()),
+                list.asField(WatchResponse.EVENTS_FIELD_NUMBER)));
         reserveFor(events.fragment() ? watching.open : null);
         if (!events.fragment()) {
             progress.sent(id, events.revision());
@@ -310,7 +312,9 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     }
 
     private WatchResponse.Builder response(long id, long revision) {
-        return WatchResponse.newBuilder().setHeader(context.headers.at(revision)).setWatchId(id);
+        return WatchResponse.newBuilder()
+                .setHeader(context.headers.at(revision))
+                .setWatchId(id);
     }
 
     private static WatchFrame frame(WatchResponse.Builder response) {

@@ -52,7 +52,8 @@ final class CalledPort {
         Predicate<Port> secured = port -> isEncrypted(port) == encrypted;
         Predicate<Port> hasProtocol = port -> !grpc || kind(port).startsWith("grpc");
         // A port without a declared protocol may be the right one. A TLS-only port never works for a plaintext call.
-        List<Predicate<Port>> preferences = List.of(secured.and(hasProtocol), encrypted ? hasProtocol : secured, port -> true);
+        List<Predicate<Port>> preferences =
+                List.of(secured.and(hasProtocol), encrypted ? hasProtocol : secured, port -> true);
         for (Predicate<Port> preference : preferences) {
             for (Port port : instance.getPortsList()) {
                 if ((name.isEmpty() || port.getName().equals(name)) && preference.test(port)) {

@@ -58,8 +58,8 @@ final class ClusterBuilder {
                 .setType(Cluster.DiscoveryType.EDS)
                 .setEdsClusterConfig(
                         encrypted ? endpoints.setServiceName(ResourceName.encrypted(name.written())) : endpoints)
-                .setLoadBalancingPolicy(
-                        LoadBalancingBuilder.of(serviceState.balancing(), serviceState.policy().getSlowStartMs(), nodeInfo))
+                .setLoadBalancingPolicy(LoadBalancingBuilder.of(
+                        serviceState.balancing(), serviceState.policy().getSlowStartMs(), nodeInfo))
                 .setCircuitBreakers(circuitBreakers(serviceState, nodeInfo));
         if (nodeInfo.isJava()) {
             cluster.setLrsServer(THIS_MEMBER);
@@ -140,9 +140,15 @@ final class ClusterBuilder {
                 ? OutlierPolicy.getDefaultInstance()
                 : serviceState.service().policy().getOutliers();
         boolean fromTrafficPolicy = serviceState.policy().hasEjection();
-        int failures = fromTrafficPolicy ? serviceState.policy().getEjection().getAfterFailures() : configured.getConsecutiveFailures();
-        long time = orElse(fromTrafficPolicy ? serviceState.policy().getEjection().getTimeMs() : configured.getEjectionMs(), EJECTION_MS);
-        int percent = fromTrafficPolicy ? serviceState.policy().getEjection().getMaxPercent() : configured.getMaxEjectedPercent();
+        int failures = fromTrafficPolicy
+                ? serviceState.policy().getEjection().getAfterFailures()
+                : configured.getConsecutiveFailures();
+        long time = orElse(
+                fromTrafficPolicy ? serviceState.policy().getEjection().getTimeMs() : configured.getEjectionMs(),
+                EJECTION_MS);
+        int percent = fromTrafficPolicy
+                ? serviceState.policy().getEjection().getMaxPercent()
+                : configured.getMaxEjectedPercent();
         int errors = configured.getErrorPercent();
         OutlierDetection.Builder detection = OutlierDetection.newBuilder()
                 .setBaseEjectionTime(Durations.fromMillis(time))

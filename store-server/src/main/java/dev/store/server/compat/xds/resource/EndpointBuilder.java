@@ -40,7 +40,8 @@ final class EndpointBuilder {
     /**
      * A locality at one priority. The weight is that of each of its endpoints if gRPC must apply weights; otherwise 0.
      */
-    private record LocalityKey(int priority, String region, String zone, int weight) implements Comparable<LocalityKey> {
+    private record LocalityKey(int priority, String region, String zone, int weight)
+            implements Comparable<LocalityKey> {
         private static final Comparator<LocalityKey> ORDER = Comparator.comparingInt(LocalityKey::priority)
                 .thenComparing(LocalityKey::region)
                 .thenComparing(LocalityKey::zone)
@@ -93,8 +94,11 @@ final class EndpointBuilder {
                 if (nodeInfo.isProxy() && !name.isEncrypted() && CalledPort.isEncrypted(port)) {
                     endpoint.setMetadata(TransportSocketBuilder.TLS_ONLY_ENDPOINT);
                 }
-                LocalityKey localityKey = new LocalityKey(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
-                localities.computeIfAbsent(localityKey, localityEndpoints -> new ArrayList<>()).add(endpoint.build());
+                LocalityKey localityKey =
+                        new LocalityKey(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
+                localities
+                        .computeIfAbsent(localityKey, localityEndpoints -> new ArrayList<>())
+                        .add(endpoint.build());
             }
         }
         int last = -1;
@@ -104,7 +108,8 @@ final class EndpointBuilder {
                 last = localityKey.getKey().priority();
                 next++;
             }
-            all.addEndpoints(localityEndpoints(localityKey.getKey(), localityKey.getValue()).setPriority(next));
+            all.addEndpoints(localityEndpoints(localityKey.getKey(), localityKey.getValue())
+                    .setPriority(next));
         }
         return all.build();
     }

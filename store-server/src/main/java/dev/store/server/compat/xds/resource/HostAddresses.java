@@ -112,7 +112,8 @@ public final class HostAddresses {
         });
         if (!host.lookupFinished) {
             var unusedToo = CompletableFuture.runAsync(
-                    () -> lookupFinished(host), CompletableFuture.delayedExecutor(FIRST_LOOKUP_WAIT_MS, TimeUnit.MILLISECONDS));
+                    () -> lookupFinished(host),
+                    CompletableFuture.delayedExecutor(FIRST_LOOKUP_WAIT_MS, TimeUnit.MILLISECONDS));
         }
     }
 

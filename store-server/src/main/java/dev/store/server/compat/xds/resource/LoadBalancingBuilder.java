@@ -48,7 +48,10 @@ final class LoadBalancingBuilder {
             case BALANCING_LEAST_REQUESTS -> list(leastRequest.build(), roundRobin);
             // gRPC's equivalent depends on load reports from servers. Least requests gives nearly the same result.
             case BALANCING_PEAK_EWMA ->
-                list(leastRequest.build(), weightedByLocality(ClientSideWeightedRoundRobin.getDefaultInstance()), roundRobin);
+                list(
+                        leastRequest.build(),
+                        weightedByLocality(ClientSideWeightedRoundRobin.getDefaultInstance()),
+                        roundRobin);
             // Not Maglev: with it, Envoy's retries keep picking the failed instance for some keys.
             case BALANCING_CONSISTENT_HASH ->
                 list(RingHash.newBuilder()

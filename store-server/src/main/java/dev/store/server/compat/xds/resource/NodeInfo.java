@@ -17,7 +17,8 @@ import dev.store.server.core.canary.CanaryCandidate;
  *     LRS server
  * @param certified whether it has a certificate for calls between applications
  */
-public record NodeInfo(String namespace, String region, String zone, boolean isProxy, boolean isJava, boolean certified) {
+public record NodeInfo(
+        String namespace, String region, String zone, boolean isProxy, boolean isJava, boolean certified) {
     /** The node metadata field that says that the client has a certificate. */
     public static final String CERTIFIED = "certified";
 

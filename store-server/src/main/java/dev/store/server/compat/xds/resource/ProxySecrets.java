@@ -44,14 +44,15 @@ public final class ProxySecrets {
     }
 
     private ProxyCertificates.@Nullable Pair pair(Caller caller) {
-        return files == null || caller.principal().isEmpty() || authorizer.table().mode() != AccessMode.ACCESS_MODE_ENFORCE
+        return files == null
+                        || caller.principal().isEmpty()
+                        || authorizer.table().mode() != AccessMode.ACCESS_MODE_ENFORCE
                 ? null
                 : files.of(caller.principal());
     }
 
     /** The named secret for the caller; null if there is none. */
-    public @Nullable
-    VersionedResource get(String name, Caller caller) {
+    public @Nullable VersionedResource get(String name, Caller caller) {
         ProxyCertificates.Pair pair = pair(caller);
         if (files == null || pair == null) {
             return null;

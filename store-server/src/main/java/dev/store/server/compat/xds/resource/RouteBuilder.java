@@ -152,7 +152,8 @@ public final class RouteBuilder {
                 && route.action().getRules().getRetry().getOnCount() == 0) {
             Route.Builder careful = usual.toBuilder().setMatch(RouteMatchBuilder.onlyNonIdempotent(match));
             careful.getRouteBuilder()
-                    .setRetryPolicy(RouteRuleBuilder.onlyIfUnsent(usual.getRoute().getRetryPolicy()));
+                    .setRetryPolicy(
+                            RouteRuleBuilder.onlyIfUnsent(usual.getRoute().getRetryPolicy()));
             to.add(careful.build());
         }
         to.add(usual);
@@ -163,7 +164,8 @@ public final class RouteBuilder {
                 Route.newBuilder().setName(route.action().getName()).setMatch(match);
         TrafficRules rules = route.action().getRules();
         if (rules.hasFault()) {
-            result.putTypedPerFilterConfig(ApiListenerBuilder.FAULT, Any.pack(RouteRuleBuilder.fault(rules.getFault())));
+            result.putTypedPerFilterConfig(
+                    ApiListenerBuilder.FAULT, Any.pack(RouteRuleBuilder.fault(rules.getFault())));
         }
         if (nodeInfo.isProxy()) {
             ProxyRoute.complete(result, route, name);

@@ -85,6 +85,7 @@ public final class ServiceOutline {
     /** The policy that applies to a client; the default instance if there is none. */
     public TrafficVersion policy(ServiceKey serviceKey, CanaryCandidate client) {
         return Objects.requireNonNullElse(
-                policies.policyFor(client, serviceKey.namespace(), serviceKey.service()), TrafficVersion.getDefaultInstance());
+                policies.policyFor(client, serviceKey.namespace(), serviceKey.service()),
+                TrafficVersion.getDefaultInstance());
     }
 }

@@ -66,13 +66,15 @@ public final class TransportSocketBuilder {
     static boolean clientUsesTls(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
         return switch (serviceState.policy().getTls().getMode()) {
             case ENCRYPTION_MUTUAL -> true;
-            case ENCRYPTION_PERMISSIVE -> nodeInfo.certified() && allInstancesHaveTls(name, serviceState.service(), nodeInfo);
+            case ENCRYPTION_PERMISSIVE ->
+                nodeInfo.certified() && allInstancesHaveTls(name, serviceState.service(), nodeInfo);
             case ENCRYPTION_UNSPECIFIED, UNRECOGNIZED -> false;
         };
     }
 
     /** Whether all instances have a TLS port. A client cannot mix TLS and plaintext within a cluster. */
-    private static boolean allInstancesHaveTls(ResourceName name, @Nullable ResolvedService service, NodeInfo nodeInfo) {
+    private static boolean allInstancesHaveTls(
+            ResourceName name, @Nullable ResolvedService service, NodeInfo nodeInfo) {
         return service != null
                 && !service.instances().isEmpty()
                 && service.instances().stream().allMatch(state -> {

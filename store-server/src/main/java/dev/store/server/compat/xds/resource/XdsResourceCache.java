@@ -54,7 +54,8 @@ public final class XdsResourceCache {
     private final Map<Key, CacheEntry> cache = new ConcurrentHashMap<>();
     private final ReferenceQueue<VersionedResource> collected = new ReferenceQueue<>();
 
-    public XdsResourceCache(ServiceDirectory services, TrafficPolicies policies, HostAddresses addresses, ServiceOutline outline) {
+    public XdsResourceCache(
+            ServiceDirectory services, TrafficPolicies policies, HostAddresses addresses, ServiceOutline outline) {
         this.outline = outline;
         this.services = services;
         this.policies = policies;
@@ -62,8 +63,7 @@ public final class XdsResourceCache {
     }
 
     /** Parses a resource name; null if it is invalid. */
-    public @Nullable
-    ResourceName name(String written, String ownNamespace) {
+    public @Nullable ResourceName name(String written, String ownNamespace) {
         return names.parse(written, ownNamespace);
     }
 
@@ -75,8 +75,8 @@ public final class XdsResourceCache {
      * @param known whether the client may read the service
      * @return null if the resource is not ready yet; its subscribers are notified when it is
      */
-    public @Nullable
-    VersionedResource get(ResourceKind kind, ResourceName name, NodeInfo nodeInfo, CanaryCandidate client, boolean known) {
+    public @Nullable VersionedResource get(
+            ResourceKind kind, ResourceName name, NodeInfo nodeInfo, CanaryCandidate client, boolean known) {
         // The client's locality affects only endpoints.
         NodeInfo by = kind == ResourceKind.ENDPOINTS ? nodeInfo : nodeInfo.withoutLocality();
         if (known && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
@@ -114,7 +114,8 @@ public final class XdsResourceCache {
     }
 
     /** The route table of a client that calls one service with it. */
-    public VersionedResource routes(ResourceName written, NodeInfo nodeInfo, CanaryCandidate client, Predicate<ResourceName> isReadable) {
+    public VersionedResource routes(
+            ResourceName written, NodeInfo nodeInfo, CanaryCandidate client, Predicate<ResourceName> isReadable) {
         ResourceName bare = written.withoutPortNumber();
         ResourceName name = bare == null || (exists(written, client) && isReadable.test(written)) ? written : bare;
         NodeInfo by = nodeInfo.withoutLocality();
@@ -189,9 +190,13 @@ public final class XdsResourceCache {
         return switch (kind) {
             case SECRET, FILTER, ROUTES ->
                 throw new IllegalArgumentException(kind.label() + " do not belong to one service");
-            case LISTENER -> name.isServer() ? InboundListenerBuilder.of(name, serviceState, nodeInfo, known) : ApiListenerBuilder.of(name);
+            case LISTENER ->
+                name.isServer()
+                        ? InboundListenerBuilder.of(name, serviceState, nodeInfo, known)
+                        : ApiListenerBuilder.of(name);
             case CLUSTER -> ClusterBuilder.of(name, serviceState, nodeInfo);
-            case ENDPOINTS -> EndpointBuilder.of(name, serviceState, new ServiceState(null, definer), nodeInfo, addresses::find);
+            case ENDPOINTS ->
+                EndpointBuilder.of(name, serviceState, new ServiceState(null, definer), nodeInfo, addresses::find);
         };
     }
 

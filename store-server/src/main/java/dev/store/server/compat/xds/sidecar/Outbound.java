@@ -23,7 +23,10 @@ public final class Outbound {
      * @param filters by name
      */
     private record Planned(
-            Map<ServiceKey, TrafficVersion> policies, Set<String> clusters, VersionedResource routes, Map<String, VersionedResource> filters) {}
+            Map<ServiceKey, TrafficVersion> policies,
+            Set<String> clusters,
+            VersionedResource routes,
+            Map<String, VersionedResource> filters) {}
 
     private final SidecarScope scope;
     private final XdsResourceCache resources;
@@ -39,7 +42,11 @@ public final class Outbound {
     private String reason = "";
     private long rejectedAtMs;
 
-    public Outbound(SidecarScope scope, XdsResourceCache resources, CanaryCandidate client, Predicate<ResourceName> isReadable) {
+    public Outbound(
+            SidecarScope scope,
+            XdsResourceCache resources,
+            CanaryCandidate client,
+            Predicate<ResourceName> isReadable) {
         this.scope = scope;
         this.resources = resources;
         this.client = client;
@@ -60,8 +67,7 @@ public final class Outbound {
         return planned().clusters;
     }
 
-    public @Nullable
-    VersionedResource resource(ResourceKind kind, String name) {
+    public @Nullable VersionedResource resource(ResourceKind kind, String name) {
         if (kind == ResourceKind.LISTENER) {
             return resources.shared(kind, name, scope, () -> OutboundListenerBuilder.listener(scope));
         }

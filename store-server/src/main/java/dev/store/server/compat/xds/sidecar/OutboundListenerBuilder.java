@@ -79,12 +79,14 @@ public final class OutboundListenerBuilder {
         for (String domain : table.domains()) {
             VirtualHost.Builder host = VirtualHost.newBuilder().setName(domain).addDomains(domain);
             for (HostTable.Rule rule : table.rules(domain)) {
-                for (Route route : Objects.requireNonNull(builders.get(rule.id())).routes(domain, rule.path())) {
+                for (Route route :
+                        Objects.requireNonNull(builders.get(rule.id())).routes(domain, rule.path())) {
                     host.addRoutes(
                             rule.spelling().isEmpty()
                                     ? route
                                     : route.toBuilder()
-                                            .setMatch(RouteMatchBuilder.withAuthority(route.getMatch(), rule.authorityRegex()))
+                                            .setMatch(RouteMatchBuilder.withAuthority(
+                                                    route.getMatch(), rule.authorityRegex()))
                                             .build());
                 }
             }

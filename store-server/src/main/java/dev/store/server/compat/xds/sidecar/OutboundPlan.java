@@ -64,8 +64,8 @@ final class OutboundPlan {
             Predicate<ResourceName> isReadable,
             BiFunction<ServiceKey, TrafficVersion, TrafficVersion> choose) {
         this.scope = scope;
-        Function<ServiceKey, TrafficVersion> policyOf =
-                serviceKey -> policies.computeIfAbsent(serviceKey, key -> choose.apply(key, outline.policy(key, client)));
+        Function<ServiceKey, TrafficVersion> policyOf = serviceKey ->
+                policies.computeIfAbsent(serviceKey, key -> choose.apply(key, outline.policy(key, client)));
         for (ResourceName name : scope.services(outline, client, isReadable)) {
             ServiceKey serviceKey = new ServiceKey(name.namespace(), name.service());
             TrafficVersion own = policyOf.apply(serviceKey);

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * @param listen its listen address
  * @param services the services that it routes to; empty means all services of its namespace
  */
-public record SidecarScope(NodeInfo nodeInfo, String principal, List<String> roles, String listen, List<String> services) {
+public record SidecarScope(
+        NodeInfo nodeInfo, String principal, List<String> roles, String listen, List<String> services) {
     /** The name of the proxy's listener and route table. */
     public static final String OUTBOUND = "outbound";
 

@@ -366,7 +366,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         XdsSubscription.Update retry = ackState.nextRetry();
         XdsSubscription.Update update =
                 retry != null ? retry : ackState.subscription().next(whole, item -> resource(ackState.kind(), item));
-        if (update != null && ackState.kind() == ResourceKind.CLUSTER && nodeInfo().isProxy()) {
+        if (update != null
+                && ackState.kind() == ResourceKind.CLUSTER
+                && nodeInfo().isProxy()) {
             order.resendEndpoints(update.changed());
         }
         return update;
@@ -419,8 +421,8 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     }
 
     private boolean isReadable(ResourceName name) {
-        return filter.allows(
-                RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameRange.of(name.service())));
+        return filter.allows(RequiredPermission.read(
+                AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameRange.of(name.service())));
     }
 
     /** Records a response that is about to be sent, and returns its nonce. */
@@ -429,7 +431,8 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         ackState.sent(nonces, revision, update, whole);
         if (outbound != null
                 && ackState.kind() == ResourceKind.ROUTES
-                && update.changed().stream().anyMatch(versioned -> versioned.name().equals(SidecarScope.OUTBOUND))) {
+                && update.changed().stream()
+                        .anyMatch(versioned -> versioned.name().equals(SidecarScope.OUTBOUND))) {
             outbound.sent(nonce);
         }
         return nonce;

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeltaStream extends AdsStream<DeltaDiscoveryRequest, DeltaDiscoveryResponse> {
     DeltaStream(
-            Caller caller, ServerCallStreamObserver<DeltaDiscoveryResponse> call, XdsContext context, Executor executor) {
+            Caller caller,
+            ServerCallStreamObserver<DeltaDiscoveryResponse> call,
+            XdsContext context,
+            Executor executor) {
         super(caller, call, context, executor);
     }
 

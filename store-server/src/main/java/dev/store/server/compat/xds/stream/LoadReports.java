@@ -33,12 +33,15 @@ public final class LoadReports implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LoadReportingServiceGrpc.getServiceDescriptor(), AdsService.XDS)
-                .open(LoadReportingServiceGrpc.getStreamLoadStatsMethod(), MethodPermission.anyPermission(), (caller, call) -> {
-                    IdleStream stream = new IdleStream(call);
-                    streams.add(stream);
-                    stream.start();
-                    return stream;
-                })
+                .open(
+                        LoadReportingServiceGrpc.getStreamLoadStatsMethod(),
+                        MethodPermission.anyPermission(),
+                        (caller, call) -> {
+                            IdleStream stream = new IdleStream(call);
+                            streams.add(stream);
+                            stream.start();
+                            return stream;
+                        })
                 .bound();
     }
 

@@ -66,9 +66,7 @@ final class UpdateOrder {
             // A client that reconnects requests all its resource types before it acknowledges any.
             return ackStates.values().stream().allMatch(AckState::isSettled);
         }
-        return routes.isSettled()
-                && !routes.hasNack()
-                && !routes.subscription().isDue();
+        return routes.isSettled() && !routes.hasNack() && !routes.subscription().isDue();
     }
 
     /**

@@ -46,13 +46,19 @@ final class XdsSubscription {
      * @param removed the names of the removed resources
      * @param items the subscriptions of the new or changed resources
      */
-    record Update(List<VersionedResource> versionedResources, List<VersionedResource> changed, List<String> removed, List<SubscribedResource> items) {
+    record Update(
+            List<VersionedResource> versionedResources,
+            List<VersionedResource> changed,
+            List<String> removed,
+            List<SubscribedResource> items) {
         /**
          * The revision of the update. It can be above {@code reached}, because the views report a revision shortly
          * after they apply it.
          */
         long revision(long reached) {
-            return versionedResources.stream().mapToLong(versioned -> versioned.inputs().revision()).reduce(reached, Math::max);
+            return versionedResources.stream()
+                    .mapToLong(versioned -> versioned.inputs().revision())
+                    .reduce(reached, Math::max);
         }
     }
 
@@ -138,7 +144,8 @@ final class XdsSubscription {
     void restoreVersion(String name, String version) {
         SubscribedResource item = items.get(name);
         if (item != null && item.sent() == null) {
-            item.sent(new VersionedResource(name, com.google.protobuf.Any.getDefaultInstance(), VersionedResource.Inputs.NONE, version));
+            item.sent(new VersionedResource(
+                    name, com.google.protobuf.Any.getDefaultInstance(), VersionedResource.Inputs.NONE, version));
         }
     }
 

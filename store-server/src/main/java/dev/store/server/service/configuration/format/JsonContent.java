@@ -57,7 +57,8 @@ public final class JsonContent {
     }
 
     /** Builds the tree by hand, because Jackson's trees lose the original spelling of numbers. */
-    private static JsonNode value(JsonParser parser, TreeSize size, int depth) throws IOException, ContentParser.Malformed {
+    private static JsonNode value(JsonParser parser, TreeSize size, int depth)
+            throws IOException, ContentParser.Malformed {
         size.add();
         TreeSize.depth(depth);
         return switch (parser.currentToken()) {

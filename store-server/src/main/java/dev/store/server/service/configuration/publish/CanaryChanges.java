@@ -75,7 +75,8 @@ public final class CanaryChanges {
     }
 
     /** Starts a canary release, or changes the content or the rule of the active one. */
-    public OptimisticTxnRunner.Change<ConfigGrayResponse> start(Caller caller, EntryName name, ConfigStartGrayRequest request) {
+    public OptimisticTxnRunner.Change<ConfigGrayResponse> start(
+            Caller caller, EntryName name, ConfigStartGrayRequest request) {
         return new Change(caller, name, false) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
@@ -166,7 +167,8 @@ public final class CanaryChanges {
     }
 
     /** Makes the canary version the newest version. */
-    public OptimisticTxnRunner.Change<ConfigGrayResponse> promote(Caller caller, EntryName name, ConfigEndGrayRequest request) {
+    public OptimisticTxnRunner.Change<ConfigGrayResponse> promote(
+            Caller caller, EntryName name, ConfigEndGrayRequest request) {
         return new Change(caller, name, true) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
@@ -196,7 +198,8 @@ public final class CanaryChanges {
     }
 
     /** Aborts a canary release. Its version stays in the history, marked as a canary version. */
-    public OptimisticTxnRunner.Change<ConfigGrayResponse> abort(Caller caller, EntryName name, ConfigEndGrayRequest request) {
+    public OptimisticTxnRunner.Change<ConfigGrayResponse> abort(
+            Caller caller, EntryName name, ConfigEndGrayRequest request) {
         return new Change(caller, name, true) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {

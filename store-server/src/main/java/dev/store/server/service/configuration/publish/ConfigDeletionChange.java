@@ -48,7 +48,8 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                 throw ConfigKeyspaceReader.notFound(item.name);
             }
             PublishValidator.requireNoCanary(item.name, state);
-            PublishValidator.requireVersion(item.name, state, item.wanted.hasExpectedVersion() ? item.wanted.getExpectedVersion() : null);
+            PublishValidator.requireVersion(
+                    item.name, state, item.wanted.hasExpectedVersion() ? item.wanted.getExpectedVersion() : null);
             long number = VersionNumbers.next(state, parts.headers().incarnation());
             long firstKept = parts.validator().firstKept(item.name, state, 1, number, 0);
             PublishValidator.requireUnchanged(command, item.name, state);

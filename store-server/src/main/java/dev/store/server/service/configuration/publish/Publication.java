@@ -121,10 +121,12 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                     .setPreviousVersion(before));
         }
         if (!changes) {
-            return OptimisticTxnRunner.Plan.unchanged(unchanged.addAllWarnings(warnings).build());
+            return OptimisticTxnRunner.Plan.unchanged(
+                    unchanged.addAllWarnings(warnings).build());
         }
         checkTogether(versions, command, revision);
-        PublishValidator.requireNoNewSchema(command, order.drafts.stream().map(Item::name).toList(), revision);
+        PublishValidator.requireNoNewSchema(
+                command, order.drafts.stream().map(Item::name).toList(), revision);
         order.drafts.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
         return OptimisticTxnRunner.Plan.of(command);
     }
@@ -155,7 +157,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     /** Builds the next version. Fails on a version conflict, an active canary release or invalid content. */
     ConfigEntry next(Item item, @Nullable EntryState state) {
         ConfigDraft draft = item.draft;
-        PublishValidator.requireVersion(item.name, state, draft.hasExpectedVersion() ? draft.getExpectedVersion() : null);
+        PublishValidator.requireVersion(
+                item.name, state, draft.hasExpectedVersion() ? draft.getExpectedVersion() : null);
         PublishValidator.requireNoCanary(item.name, state);
         return version(item, state, order);
     }

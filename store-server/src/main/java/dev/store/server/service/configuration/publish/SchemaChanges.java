@@ -120,7 +120,8 @@ public final class SchemaChanges {
             return violations;
         }
 
-        private void checkEntry(ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, List<ConfigViolation> violations) {
+        private void checkEntry(
+                ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, List<ConfigViolation> violations) {
             for (long number :
                     new long[] {record.getDeleted() ? 0 : record.getNewestVersion(), record.getGrayVersion()}) {
                 if (number != 0) {
@@ -133,7 +134,9 @@ public final class SchemaChanges {
             JsonNode tree = ContentParser.treeIfAny(entry.getType(), entry.getContent());
             List<JsonSchema.Violation> found = tree == null
                     ? List.of(new JsonSchema.Violation(
-                            "", "type " + ContentParser.typeName(entry.getType()) + " cannot be validated against a schema"))
+                            "",
+                            "type " + ContentParser.typeName(entry.getType())
+                                    + " cannot be validated against a schema"))
                     : schema.violations(tree);
             Optional<String> difference = tree != null && found.isEmpty()
                     ? SpringReading.difference(entry.getType(), entry.getContent(), tree)

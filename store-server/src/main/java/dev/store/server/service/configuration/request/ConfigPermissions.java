@@ -39,22 +39,24 @@ public final class ConfigPermissions {
             ConfigPublishRequest::getDryRun,
             false);
 
-    public static final MethodPermission<ConfigDeleteRequest> DELETE = MethodPermission.writeEach(KIND, request -> request.getDeletionsList().stream()
-            .map(deletion -> entry(deletion.getKey()))
-            .toList());
+    public static final MethodPermission<ConfigDeleteRequest> DELETE =
+            MethodPermission.writeEach(KIND, request -> request.getDeletionsList().stream()
+                    .map(deletion -> entry(deletion.getKey()))
+                    .toList());
 
-    public static final MethodPermission<ConfigSubscribeRequest> SUBSCRIBE = MethodPermission.reads((permissions, caller, request) -> {
-        if (!request.hasStart()) {
-            // An acknowledgement is accepted only for an entry that the subscription covers.
-            permissions.requireAny();
-            return;
-        }
-        ConfigSubscription start = request.getStart();
-        String namespace = caller.in(start.getNamespace()).namespace();
-        for (NameRange names : names(start)) {
-            permissions.require(RequiredPermission.read(KIND, namespace, names));
-        }
-    });
+    public static final MethodPermission<ConfigSubscribeRequest> SUBSCRIBE =
+            MethodPermission.reads((permissions, caller, request) -> {
+                if (!request.hasStart()) {
+                    // An acknowledgement is accepted only for an entry that the subscription covers.
+                    permissions.requireAny();
+                    return;
+                }
+                ConfigSubscription start = request.getStart();
+                String namespace = caller.in(start.getNamespace()).namespace();
+                for (NameRange names : names(start)) {
+                    permissions.require(RequiredPermission.read(KIND, namespace, names));
+                }
+            });
 
     public static final MethodPermission<ConfigListRequest> LIST =
             MethodPermission.read(KIND, request -> group(request.getGroup(), request.getNamePrefix()));

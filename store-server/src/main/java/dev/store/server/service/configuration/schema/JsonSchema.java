@@ -98,8 +98,8 @@ public final class JsonSchema {
         } catch (StoreException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
-            throw malformed(": " + ConfigRequests.abbreviate(String.valueOf(e.getMessage())) + " (expected: a schema of "
-                    + version.getDialectId() + " whose references resolve within it)");
+            throw malformed(": " + ConfigRequests.abbreviate(String.valueOf(e.getMessage()))
+                    + " (expected: a schema of " + version.getDialectId() + " whose references resolve within it)");
         }
     }
 

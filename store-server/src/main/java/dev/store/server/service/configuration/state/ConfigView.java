@@ -82,8 +82,7 @@ public final class ConfigView implements RecordView {
     }
 
     /** The state of an entry; null if it has never existed. */
-    public @Nullable
-    EntryState entry(EntryName name) {
+    public @Nullable EntryState entry(EntryName name) {
         return current.entries.get(name);
     }
 
@@ -102,14 +101,12 @@ public final class ConfigView implements RecordView {
         return current.schemas.tailMap(from, true);
     }
 
-    public @Nullable
-    AttachedSchema schema(EntryName name) {
+    public @Nullable AttachedSchema schema(EntryName name) {
         return current.schemas.get(name);
     }
 
     /** The retention policy of an entry, or else of its group; null if neither has one. */
-    public @Nullable
-    ConfigPolicyRecord policy(EntryName name) {
+    public @Nullable ConfigPolicyRecord policy(EntryName name) {
         ConfigPolicyRecord own = current.policies.get(name);
         return own != null ? own : current.policies.get(name.wholeGroup());
     }
@@ -318,7 +315,8 @@ public final class ConfigView implements RecordView {
         ConfigRecord record;
         long modRevision;
         if (entry != null) {
-            record = ConfigKeyspaceReader.parse(name, Objects.requireNonNull(entry.current(), "an entry is never removed"));
+            record = ConfigKeyspaceReader.parse(
+                    name, Objects.requireNonNull(entry.current(), "an entry is never removed"));
             modRevision = at;
         } else {
             EntryState known = Objects.requireNonNull(before, "entry of a canary release");

@@ -36,8 +36,7 @@ public record EntryState(
     }
 
     /** The version that an instance should get; null if the entry does not exist for it yet. */
-    public @Nullable
-    EntryVersion versionFor(CanaryCandidate instance) {
+    public @Nullable EntryVersion versionFor(CanaryCandidate instance) {
         CanaryRule chooses = rule;
         return chooses != null && canary != null && chooses.selects(instance) ? canary : newest;
     }

@@ -46,7 +46,8 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
         } catch (InvalidProtocolBufferException e) {
             throw ConfigKeyspaceReader.corrupt(name, e);
         }
-        RecordCreator maker = RecordCreator.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
+        RecordCreator maker =
+                RecordCreator.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
         ConfigEntry.Builder entry = ConfigEntry.newBuilder()
                 .setKey(name.toKey())
                 .setVersion(number)

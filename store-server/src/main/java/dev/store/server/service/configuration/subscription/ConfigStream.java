@@ -110,7 +110,8 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
         }
         starting = true;
         ConfigRequests.subscription(subscription);
-        ConfigSubscriberState made = new ConfigSubscriberState(caller.in(subscription.getNamespace()), subscription, this::wake, this::stop);
+        ConfigSubscriberState made =
+                new ConfigSubscriberState(caller.in(subscription.getNamespace()), subscription, this::wake, this::stop);
         releaseQuota = parts.quotas().watch(made.namespace());
         CompletableFuture<Long> fresh = parts.fresh(subscription.getAtLeastRevision());
         await(fresh, () -> {

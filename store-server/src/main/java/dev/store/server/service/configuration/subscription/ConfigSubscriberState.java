@@ -222,7 +222,10 @@ final class ConfigSubscriberState {
         }
         Running run = running.get(name);
         if (run != null) {
-            rolloutStatus.setRunningVersion(run.version).setAcknowledgedAtMs(run.atMs).setFailure(run.failure);
+            rolloutStatus
+                    .setRunningVersion(run.version)
+                    .setAcknowledgedAtMs(run.atMs)
+                    .setFailure(run.failure);
         }
         return rolloutStatus.build();
     }

@@ -79,7 +79,8 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
     }
 
     /** The rollout status from all members that respond, and the names of those that do not. */
-    public CompletableFuture<ConfigReceiptsResponse> all(Caller caller, ConfigReceiptsRequest request, ResponseHeaders headers) {
+    public CompletableFuture<ConfigReceiptsResponse> all(
+            Caller caller, ConfigReceiptsRequest request, ResponseHeaders headers) {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
         // Every member waits for this revision, so its status reflects all publications before this call.
         return records.fresh(ReadOptions.getDefaultInstance())

@@ -81,7 +81,8 @@ public record SubscriberContext(
         });
     }
 
-    private static boolean between(ConfigKeyspaceReader stored, EntryName name, DeliveryPlan plan, List<ConfigEntry> entries) {
+    private static boolean between(
+            ConfigKeyspaceReader stored, EntryName name, DeliveryPlan plan, List<ConfigEntry> entries) {
         long[] next = {plan.from()};
         long[] left = {MAX_HISTORY_BYTES};
         stored.versions(name, plan.from(), plan.to(), (number, row) -> {

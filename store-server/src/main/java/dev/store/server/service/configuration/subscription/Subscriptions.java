@@ -55,7 +55,8 @@ public final class Subscriptions implements ConfigView.Listener {
         subscriber.groups().forEach(name -> leave(byGroup, name, subscriber));
     }
 
-    private static void join(Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
+    private static void join(
+            Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
         index.compute(name, (key, present) -> {
             Set<ConfigSubscriberState> set = present == null ? ConcurrentHashMap.newKeySet() : present;
             set.add(subscriber);
@@ -63,7 +64,8 @@ public final class Subscriptions implements ConfigView.Listener {
         });
     }
 
-    private static void leave(Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
+    private static void leave(
+            Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
         index.computeIfPresent(name, (key, present) -> {
             present.remove(subscriber);
             return present.isEmpty() ? null : present;

@@ -45,7 +45,12 @@ public final class ActiveChecks {
     private final Set<String> reachable = ConcurrentHashMap.newKeySet();
     private final Map<CheckId, Running> running = new HashMap<>();
 
-    public ActiveChecks(Replica replica, MemberClients others, ServiceRegistry registry, CheckProber probes, ScheduledExecutorService timer) {
+    public ActiveChecks(
+            Replica replica,
+            MemberClients others,
+            ServiceRegistry registry,
+            CheckProber probes,
+            ScheduledExecutorService timer) {
         this.replica = replica;
         this.others = others;
         this.registry = registry;

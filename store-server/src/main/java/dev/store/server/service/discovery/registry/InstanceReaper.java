@@ -49,7 +49,12 @@ public final class InstanceReaper {
      * @param start distinguishes this period from earlier ones: a revision for the instance, a time for a check
      */
     private record Outage(
-            String namespace, InstanceKey key, String check, long start, long instanceRevision, boolean heartbeatExpired) {}
+            String namespace,
+            InstanceKey key,
+            String check,
+            long start,
+            long instanceRevision,
+            boolean heartbeatExpired) {}
 
     private final Replica replica;
     private final Records records;
@@ -95,7 +100,11 @@ public final class InstanceReaper {
     }
 
     private void scan(
-            String namespace, ServiceSnapshot service, long now, Map<Outage, Long> still, List<LiveInstance> unrecorded) {
+            String namespace,
+            ServiceSnapshot service,
+            long now,
+            Map<Outage, Long> still,
+            List<LiveInstance> unrecorded) {
         for (LiveInstance live : service.instances()) {
             if (!live.critical()) {
                 continue;
@@ -130,7 +139,13 @@ public final class InstanceReaper {
         if (live.criticalRevision() != 0) {
             boolean heartbeatExpired = !live.instance().hasDeregisterAfterMs() && heartbeatExpired(live);
             outages.put(
-                    new Outage(namespace, live.key(), "", live.criticalRevision(), state.getModRevision(), heartbeatExpired),
+                    new Outage(
+                            namespace,
+                            live.key(),
+                            "",
+                            live.criticalRevision(),
+                            state.getModRevision(),
+                            heartbeatExpired),
                     removedAfterMs(live));
         }
         for (Check check : live.instance().getChecksList()) {
@@ -177,16 +192,18 @@ public final class InstanceReaper {
         }
         live.leases().forEach(command::revoke);
         inFlight.add(outage);
-        var unused = records.commit(ServiceRegistry.removal(command, key).build()).whenComplete((result, failure) -> {
-            inFlight.remove(outage);
-            if (failure == null && result.getTxn().getSucceeded()) {
-                LOG.info(
-                        "removed an instance that was critical for too long: namespace={} instance={}" + " revision={}",
-                        outage.namespace,
-                        key,
-                        result.getRevision());
-            }
-        });
+        var unused = records.commit(ServiceRegistry.removal(command, key).build())
+                .whenComplete((result, failure) -> {
+                    inFlight.remove(outage);
+                    if (failure == null && result.getTxn().getSucceeded()) {
+                        LOG.info(
+                                "removed an instance that was critical for too long: namespace={} instance={}"
+                                        + " revision={}",
+                                outage.namespace,
+                                key,
+                                result.getRevision());
+                    }
+                });
     }
 
     /** Records when heartbeats and checks expired. Without a record, a restarted member would not know the time. */

@@ -146,6 +146,8 @@ public final class ServiceRegistry {
     }
 
     /**
+     * Removes an instance.
+     *
      * @param registration removes the instance only if it belongs to this registration; empty matches any
      */
     public CompletableFuture<CommandResult> deregister(Caller caller, InstanceKey key, String registration) {

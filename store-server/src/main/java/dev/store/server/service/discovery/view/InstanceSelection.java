@@ -173,7 +173,8 @@ public record InstanceSelection(List<LiveInstance> instances, boolean local, boo
         EncodedInstances bytes =
                 new EncodedInstances(ResolveResponse.INSTANCES_FIELD_NUMBER, 64 + 256 * instances.size());
         instances.forEach(bytes::add);
-        ByteString rest = service.responseBuilder().setLocal(local).setMore(more).build().toByteString();
+        ByteString rest =
+                service.responseBuilder().setLocal(local).setMore(more).build().toByteString();
         return bytes.bytes().concat(rest);
     }
 }

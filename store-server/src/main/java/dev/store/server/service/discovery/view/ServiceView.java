@@ -92,15 +92,13 @@ public final class ServiceView implements RecordView {
     }
 
     /** The current snapshot of a service; null if it is unknown. */
-    public @Nullable
-    ServiceSnapshot service(String namespace, String service) {
+    public @Nullable ServiceSnapshot service(String namespace, String service) {
         Published services = published.get(namespace);
         return services == null ? null : services.get(service);
     }
 
     /** The current state of an instance; null if it is not registered. */
-    public @Nullable
-    LiveInstance find(String namespace, InstanceKey key) {
+    public @Nullable LiveInstance find(String namespace, InstanceKey key) {
         ServiceSnapshot service = service(namespace, key.service());
         return service == null ? null : service.find(key);
     }

@@ -145,7 +145,8 @@ class ConsulRegistrationsTest extends OneNode {
 
     @Test
     void aRegistrationLeavesTheSameIdOfOtherHostsAndInterfacesAlone() {
-        Instance other = ServiceDefinitionTranslator.ofAgent(ConsulJson.object().put("Name", "web").put("ID", "1"), "10.0.0.9");
+        Instance other = ServiceDefinitionTranslator.ofAgent(
+                ConsulJson.object().put("Name", "web").put("ID", "1"), "10.0.0.9");
         registerInRegistry(other.toBuilder());
         registerInRegistry(Instance.newBuilder()
                 .setService("native")
@@ -163,7 +164,8 @@ class ConsulRegistrationsTest extends OneNode {
 
     @Test
     void aRepeatedDeregistrationDoesNotReachAnotherHost() {
-        registerInRegistry(ServiceDefinitionTranslator.ofAgent(ConsulJson.object().put("Name", "web"), "10.0.0.9").toBuilder());
+        registerInRegistry(
+                ServiceDefinitionTranslator.ofAgent(ConsulJson.object().put("Name", "web"), "10.0.0.9").toBuilder());
         put("agent/service/maintenance/web?enable=true", "");
         register("{'Name':'web'}");
         put("agent/service/deregister/web", "");

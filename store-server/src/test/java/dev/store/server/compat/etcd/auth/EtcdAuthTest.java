@@ -195,7 +195,8 @@ class EtcdAuthTest extends OneEtcdNode {
     void existingAndMissingUsersAndRolesGetEtcdErrors() {
         addUser(name);
 
-        EtcdErrorAssertions.expect(() -> addUser(name), Status.Code.FAILED_PRECONDITION, "etcdserver: user name already exists");
+        EtcdErrorAssertions.expect(
+                () -> addUser(name), Status.Code.FAILED_PRECONDITION, "etcdserver: user name already exists");
         EtcdErrorAssertions.expect(() -> addUser(""), Status.Code.INVALID_ARGUMENT, "etcdserver: user name is empty");
         EtcdErrorAssertions.expect(
                 () -> etcd.auth().userGrantRole(grant(name, "none")),

@@ -195,8 +195,10 @@ class EtcdLocksTest {
 
     @Test
     void badLocksAreRefused() {
-        EtcdErrorAssertions.expect(() -> here.locks().lock(lock(4711)), Code.NOT_FOUND, "etcdserver: requested lease not found");
-        EtcdErrorAssertions.expect(() -> here.locks().lock(lock(-1)), Code.NOT_FOUND, "etcdserver: requested lease not found");
+        EtcdErrorAssertions.expect(
+                () -> here.locks().lock(lock(4711)), Code.NOT_FOUND, "etcdserver: requested lease not found");
+        EtcdErrorAssertions.expect(
+                () -> here.locks().lock(lock(-1)), Code.NOT_FOUND, "etcdserver: requested lease not found");
         EtcdErrorAssertions.expect(
                 () -> here.locks().unlock(UnlockRequest.getDefaultInstance()),
                 Code.INVALID_ARGUMENT,

@@ -132,8 +132,10 @@ class EtcdLeaseTest extends OneEtcdNode {
         long id = grant(0, 600).getID();
 
         EtcdErrorAssertions.expect(() -> grant(id, 600), Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
-        EtcdErrorAssertions.expect(() -> grant(0, 9_000_000_001L), Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
-        EtcdErrorAssertions.expect(() -> grant(-1, 600), Code.INVALID_ARGUMENT, "etcdserver: lease ID: -1 (expected: at least 0)");
+        EtcdErrorAssertions.expect(
+                () -> grant(0, 9_000_000_001L), Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
+        EtcdErrorAssertions.expect(
+                () -> grant(-1, 600), Code.INVALID_ARGUMENT, "etcdserver: lease ID: -1 (expected: at least 0)");
         EtcdErrorAssertions.expect(
                 () -> etcd.leases()
                         .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(4711).build()),

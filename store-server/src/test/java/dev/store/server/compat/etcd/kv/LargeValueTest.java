@@ -147,7 +147,9 @@ class LargeValueTest {
                                 putOf("k", "v".repeat(Limits.VALUE_BYTES)).build()))
                         .build()))
                 .isCompleted();
-        assertThat(values.await(Command.newBuilder().setTxn(EtcdTxnTranslator.txn(nested)).build())
+        assertThat(values.await(Command.newBuilder()
+                                .setTxn(EtcdTxnTranslator.txn(nested))
+                                .build())
                         .handle((done, failure) -> String.valueOf(failure))
                         .join())
                 .contains("needs feature level 5");

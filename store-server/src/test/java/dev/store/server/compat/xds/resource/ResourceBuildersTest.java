@@ -82,7 +82,8 @@ class ResourceBuildersTest {
         return Objects.requireNonNull(ResourceName.parse(written, "default"));
     }
 
-    private static ClusterLoadAssignment endpoints(NodeInfo nodeInfo, TrafficPolicy policy, InstanceState... instances) {
+    private static ClusterLoadAssignment endpoints(
+            NodeInfo nodeInfo, TrafficPolicy policy, InstanceState... instances) {
         ServiceState serviceState = new ServiceState(service(instances), policy);
         return EndpointBuilder.of(name("shop"), serviceState, serviceState, nodeInfo, host -> host);
     }
@@ -106,7 +107,8 @@ class ResourceBuildersTest {
 
     @Test
     void grpcJavaGetsAnLrsServerAndNoOutlierDetection() {
-        NodeInfo java = NodeInfo.of(Node.newBuilder().setUserAgentName("gRPC Java").build(), "default", false);
+        NodeInfo java =
+                NodeInfo.of(Node.newBuilder().setUserAgentName("gRPC Java").build(), "default", false);
         ServiceState serviceState = new ServiceState(service(), TrafficPolicy.getDefaultInstance());
 
         assertThat(ClusterBuilder.of(name("shop"), serviceState, java))
@@ -131,8 +133,9 @@ class ResourceBuildersTest {
     @Test
     void grpcClientsGetNoUnsupportedRoutes() throws Exception {
         ServiceState serviceState = new ServiceState(service(), policy(POLICY));
-        VirtualHost any =
-                new RouteBuilder(name("shop"), serviceState, GRPC).configuration().getVirtualHosts(1);
+        VirtualHost any = new RouteBuilder(name("shop"), serviceState, GRPC)
+                .configuration()
+                .getVirtualHosts(1);
 
         assertThat(any.getDomainsList()).containsExactly("*");
         assertThat(any.getRoutesList()).extracting(Route::getName).containsExactly("canary", "");
@@ -152,7 +155,8 @@ class ResourceBuildersTest {
                 instance("10.0.0.1", "a", 0));
 
         assertThat(all.getEndpointsList())
-                .extracting(serviceKey -> serviceKey.getPriority() + serviceKey.getLocality().getZone())
+                .extracting(serviceKey ->
+                        serviceKey.getPriority() + serviceKey.getLocality().getZone())
                 .containsExactly("0a", "1b", "2c");
     }
 
@@ -165,7 +169,8 @@ class ResourceBuildersTest {
                 instance("10.0.0.3", "c", 0));
 
         assertThat(all.getEndpointsList())
-                .extracting(serviceKey -> serviceKey.getPriority() + serviceKey.getLocality().getZone())
+                .extracting(serviceKey ->
+                        serviceKey.getPriority() + serviceKey.getLocality().getZone())
                 .containsExactly("0c", "1b");
     }
 
@@ -177,7 +182,9 @@ class ResourceBuildersTest {
         assertThat(all.getEndpointsList())
                 .extracting(serviceKey -> serviceKey.getLoadBalancingWeight().getValue())
                 .containsExactly(10, 30);
-        assertThat(all.getEndpointsList()).extracting(ResourceBuildersTest::port).containsOnly(90);
+        assertThat(all.getEndpointsList())
+                .extracting(ResourceBuildersTest::port)
+                .containsOnly(90);
     }
 
     private static Route route(NodeInfo nodeInfo, String json) throws Exception {
@@ -258,7 +265,10 @@ class ResourceBuildersTest {
                         .addPorts(Port.newBuilder().setName("grpc").setNumber(90)))
                 .build();
 
-        assertThat(ClusterBuilder.of(name("shop"), new ServiceState(service(named), TrafficPolicy.getDefaultInstance()), PROXY)
+        assertThat(ClusterBuilder.of(
+                                name("shop"),
+                                new ServiceState(service(named), TrafficPolicy.getDefaultInstance()),
+                                PROXY)
                         .getTypedExtensionProtocolOptionsCount())
                 .isOne();
     }
@@ -310,7 +320,8 @@ class ResourceBuildersTest {
         ServiceState serviceState = new ServiceState(service, TrafficPolicy.getDefaultInstance());
         ResourceName grpc = name(name("shop").cluster("shop", "", CalledPort.hasSeparateGrpcPort(service)));
 
-        assertThat(EndpointBuilder.of(grpc, serviceState, serviceState, PROXY, host -> host).getEndpointsList())
+        assertThat(EndpointBuilder.of(grpc, serviceState, serviceState, PROXY, host -> host)
+                        .getEndpointsList())
                 .extracting(ResourceBuildersTest::port)
                 .containsOnly(90);
         assertThat(endpoints(PROXY, serviceState.policy(), instance("127.0.0.1", "a", 0))
@@ -320,7 +331,8 @@ class ResourceBuildersTest {
     }
 
     private static int port(LocalityLbEndpoints serviceKey) {
-        return serviceKey.getLbEndpoints(0)
+        return serviceKey
+                .getLbEndpoints(0)
                 .getEndpoint()
                 .getAddress()
                 .getSocketAddress()

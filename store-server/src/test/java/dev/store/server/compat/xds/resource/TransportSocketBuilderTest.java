@@ -54,10 +54,12 @@ class TransportSocketBuilderTest {
     /** The port that a client calls according to its resources; negative if it calls without TLS. */
     private static int calledPort(ServiceState serviceState, NodeInfo nodeInfo) {
         Cluster cluster = ClusterBuilder.of(name("shop"), serviceState, nodeInfo);
-        assertThat(EnvoyRules.violations(Any.pack(cluster))).as(cluster.toString()).isEmpty();
+        assertThat(EnvoyRules.violations(Any.pack(cluster)))
+                .as(cluster.toString())
+                .isEmpty();
         String endpoints = cluster.getEdsClusterConfig().getServiceName();
-        ClusterLoadAssignment all =
-                EndpointBuilder.of(name(endpoints.isEmpty() ? "shop" : endpoints), serviceState, serviceState, nodeInfo, host -> host);
+        ClusterLoadAssignment all = EndpointBuilder.of(
+                name(endpoints.isEmpty() ? "shop" : endpoints), serviceState, serviceState, nodeInfo, host -> host);
         int port = all.getEndpoints(0)
                 .getLbEndpoints(0)
                 .getEndpoint()
@@ -68,7 +70,8 @@ class TransportSocketBuilderTest {
     }
 
     private static boolean serverRequiresTls(int port, ServiceState serviceState, NodeInfo nodeInfo, boolean known) {
-        Listener listener = InboundListenerBuilder.of(name("server:default/shop/0.0.0.0:" + port), serviceState, nodeInfo, known);
+        Listener listener =
+                InboundListenerBuilder.of(name("server:default/shop/0.0.0.0:" + port), serviceState, nodeInfo, known);
         assertThat(EnvoyRules.violations(Any.pack(listener)))
                 .as(listener.toString())
                 .isEmpty();

@@ -178,7 +178,9 @@ class AdsServiceTest extends OneNode {
                 ResourceKind.CLUSTER,
                 IntStream.range(0, 100_000).mapToObj(i -> "s" + i).toArray(String[]::new)));
 
-        assertThat(client.awaitClose()).hasMessageContaining("expected").hasMessageContaining("" + Limits.XDS_RESOURCES);
+        assertThat(client.awaitClose())
+                .hasMessageContaining("expected")
+                .hasMessageContaining("" + Limits.XDS_RESOURCES);
     }
 
     @Test

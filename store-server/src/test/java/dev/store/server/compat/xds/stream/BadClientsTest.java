@@ -130,7 +130,8 @@ class BadClientsTest {
         String[] names =
                 IntStream.range(0, Limits.XDS_RESOURCES).mapToObj(i -> "s" + i).toArray(String[]::new);
         assertThat(plane.connect(bad, names).whenClosed()).isNotDone();
-        assertThat(plane.connect(new FakeResponseObserver<>(), names).whenClosed()).isNotDone();
+        assertThat(plane.connect(new FakeResponseObserver<>(), names).whenClosed())
+                .isNotDone();
         FakeResponseObserver<DiscoveryResponse> late = new FakeResponseObserver<>();
         plane.connect(late, names);
 
@@ -145,8 +146,7 @@ class BadClientsTest {
         plane.change("a", 2);
 
         stream.onNext(ScriptedClient.ack(first));
-        stream.onNext(
-                ScriptedClient.ack(first.toBuilder().setNonce("made up").build()));
+        stream.onNext(ScriptedClient.ack(first.toBuilder().setNonce("made up").build()));
 
         assertThat(stream.describe().getKinds(0).getAcknowledgedRevision()).isZero();
         plane.change("a", 3);

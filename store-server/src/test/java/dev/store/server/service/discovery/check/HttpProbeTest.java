@@ -34,7 +34,8 @@ class HttpProbeTest {
         channel.advanceTimeBy(501, TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
 
-        assertThat(result.join()).isEqualTo(new CheckProber.Result(HealthStatus.HEALTH_STATUS_PASSING, "HTTP 200: alive"));
+        assertThat(result.join())
+                .isEqualTo(new CheckProber.Result(HealthStatus.HEALTH_STATUS_PASSING, "HTTP 200: alive"));
     }
 
     @Test

@@ -61,8 +61,8 @@ class DiscoveryRulesTest {
 
     @Test
     void statusChangesOnlyAfterEnoughResultsInARow() {
-        CheckThresholds thresholds =
-                new CheckThresholds(Check.newBuilder().setSuccesses(2).setFailures(3).build(), HEALTH_STATUS_CRITICAL);
+        CheckThresholds thresholds = new CheckThresholds(
+                Check.newBuilder().setSuccesses(2).setFailures(3).build(), HEALTH_STATUS_CRITICAL);
 
         assertThat(thresholds.after(HEALTH_STATUS_PASSING)).isEqualTo(HEALTH_STATUS_CRITICAL);
         assertThat(thresholds.after(HEALTH_STATUS_PASSING)).isEqualTo(HEALTH_STATUS_PASSING);

@@ -319,7 +319,8 @@ class RegistrationTest {
         assertThat(InstanceReaper.removedAfterMs(live(instance, 0))).isEqualTo(60_000);
         assertThat(InstanceReaper.removedAfterMs(live(instance.setDeregisterAfterMs(2_000), 7)))
                 .isEqualTo(2_000);
-        assertThat(InstanceReaper.removedAfterMs(live(persistent("s", "h", "1"), 0))).isZero();
+        assertThat(InstanceReaper.removedAfterMs(live(persistent("s", "h", "1"), 0)))
+                .isZero();
     }
 
     private static LiveInstance live(Instance.Builder instance, long lease) {
