@@ -124,8 +124,8 @@ enum ModelBug {
             "balancers",
             api(
                     "discovery/BalancingStrategy",
-                    "shares = new WeightedRoundRobin<>(candidates, backend -> backend.instance().weight(), random);",
-                    "shares = candidates.isEmpty() || shares.hasTurns() ? shares : new WeightedRoundRobin<>(candidates, backend -> backend.instance().weight(), random);"),
+                    "void chooseFrom(List<Backend> candidates) {\n            shares = new WeightedRoundRobin<>(",
+                    "void chooseFrom(List<Backend> candidates) {\n            shares = candidates.isEmpty() || shares.hasTurns() ? shares : new WeightedRoundRobin<>("),
             api(
                     "discovery/WeightedRoundRobin",
                     "    T next() {",
