@@ -103,7 +103,7 @@ public final class EmbeddedStore implements AutoCloseable {
                     + ports.get(2 * i + 1).endpoint());
         }
         Map<String, String> flags = new LinkedHashMap<>();
-        // A name of its own keeps the members of different clusters from accepting each other.
+        // A unique name keeps the members of different clusters from accepting each other.
         flags.put("cluster.name", "test-" + UUID.randomUUID());
         // The default HTTP and DNS ports are not reserved. The client port serves HTTP too.
         flags.put("http.listen", "");

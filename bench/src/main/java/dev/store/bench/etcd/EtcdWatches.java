@@ -34,7 +34,7 @@ final class EtcdWatches implements FanOutWorkload.Protocol {
         this.watchesPerStream = watchesPerStream;
     }
 
-    /** Returns a workload in which each client repeatedly creates and cancels a watch of its own key. */
+    /** Returns a workload in which each client repeatedly creates and cancels a watch on its own key. */
     static Workload cycles(String name, Connections connections, int clients) {
         return new WatchCycleWorkload<>(
                 name,

@@ -118,7 +118,7 @@ final class Machine implements AutoCloseable {
     Job start(String script, Map<String, String> variables) throws IOException {
         List<String> command = new ArrayList<>();
         if (dropsRoot) {
-            // Changing the user clears the parent-death signal that Spawner has set.
+            // Changing the user clears the parent-death signal that ChildProcesses has set.
             command.addAll(
                     List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups", "--pdeathsig=KILL"));
         }

@@ -21,7 +21,7 @@ record CommandOutput(String command, int exitCode, JsonElement output) {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
-    /** Runs the command through the launcher, in a JVM of its own. */
+    /** Runs the command through the launcher, in a separate JVM. */
     static CommandOutput of(StoreCommand store, String command) {
         return of(command, store.shell("bin/store " + command + " -o json"));
     }

@@ -15,8 +15,8 @@ public final class FeatureLevel {
     public static final int FIRST = 1;
 
     /**
-     * The changes and results of an entry are limited, see {@code EntryBudget}. Error texts are excluded from the state
-     * hash.
+     * The changes and results of an entry are limited, see {@code EntryBudget}. Error messages are excluded from the
+     * state hash.
      */
     public static final int BOUNDED = 2;
 

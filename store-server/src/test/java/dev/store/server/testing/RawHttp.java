@@ -55,7 +55,7 @@ public final class RawHttp {
             response.append(line).append('\n');
             line = in.readLine();
         }
-        // A streaming response never ends, so read only its beginning.
+        // A streaming response never completes, so read only its beginning.
         char[] begin = new char[4_096];
         int length = body ? in.read(begin) : 0;
         response.append(begin, 0, Math.max(0, length));

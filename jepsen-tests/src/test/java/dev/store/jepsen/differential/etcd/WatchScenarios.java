@@ -14,7 +14,7 @@ import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Watch scenarios, each on a stream of its own. */
+/** Watch scenarios, each on a separate stream. */
 record WatchScenarios(KeyComparison servers) {
     void run() {
         creation();

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Applies the commands of one log entry. Each command sees the effects of those before it, and all effects go into one
  * write batch.
  *
- * <p>It is deterministic: it reads only the replicated state and the entry. The texts of its errors are stored with the results, so they must not change.
+ * <p>It is deterministic: it reads only the replicated state and the entry. Its error messages are stored with the
+ * results, so they must not change.
  */
 final class BatchApplier {
     private static final byte[] NO_VALUE = {};

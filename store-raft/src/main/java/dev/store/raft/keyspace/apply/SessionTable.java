@@ -50,7 +50,7 @@ final class SessionTable {
     private final TreeMap<ByteString, byte[]> resultsOfBatch =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final TreeSet<Long> changedOfBatch = new TreeSet<>();
-    /** The batch's failed results including their error texts, which are excluded from the state hash. */
+    /** The batch's failed results including their error messages, which are excluded from the state hash. */
     private final TreeMap<ByteString, byte[]> errorsOfBatch =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
@@ -140,7 +140,8 @@ final class SessionTable {
     /**
      * Stores the result of a new operation, and discards the results that the client has acknowledged.
      *
-     * @param hashesMessages whether error texts are included in the state hash, see {@link dev.store.raft.keyspace.FeatureLevel}
+     * @param hashesMessages whether error messages are included in the state hash, see
+     *     {@link dev.store.raft.keyspace.FeatureLevel}
      */
     void keep(
             OperationClaim claim,
@@ -201,7 +202,7 @@ final class SessionTable {
     }
 
     /**
-     * Writes the error texts after the batch's rows were hashed. Versions may then word an error differently, and a
+     * Writes the error messages after the batch's rows were hashed. Versions may then word an error differently, and a
      * retry still gets the same result as the first attempt.
      */
     void writeErrorMessages(WriteBatchBuffer image) {

@@ -24,8 +24,8 @@ import java.util.List;
  * <p>Every method throws a {@link StoreException} that names the invalid field, its value and what was expected.
  * {@link TxnRequests} validates transactions.
  *
- * <p>Apply also calls {@code key}, {@code range}, {@code grant} and {@code leaseId}. Their error texts can become part
- * of the replicated state, so they must not change.
+ * <p>Apply also calls {@code key}, {@code range}, {@code grant} and {@code leaseId}. Their error messages can become
+ * part of the replicated state, so they must not change.
  */
 public final class Requests {
     private Requests() {}

@@ -6,7 +6,7 @@ import dev.store.raft.ReplicaException;
 public enum ExitCode {
     /** The node was stopped on request, or the command only printed something. */
     OK(0, "stopped on request"),
-    /** The node could not start, for a reason that has no code of its own. */
+    /** The node could not start, for a reason that has no dedicated exit code. */
     FAILED(1, "could not start"),
     /** A flag, environment variable or configuration key is invalid. */
     BAD_SETTINGS(2, "invalid usage or configuration"),

@@ -47,7 +47,7 @@ final class KvEntries {
         Range range = Range.newBuilder()
                 .setKeys(keys)
                 .setKeysOnly(keysOnly)
-                // The first page is small, because a large response must first reserve memory from LargeBodies.
+                // The first page is small, because a large response must first reserve memory from LargeHttpResponses.
                 .setMaxBytes(LargeHttpResponses.BYTES)
                 .build();
         return new KvEntries().page(request, read, range);

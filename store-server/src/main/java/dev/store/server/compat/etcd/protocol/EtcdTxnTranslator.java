@@ -159,7 +159,7 @@ public final class EtcdTxnTranslator {
                 .setCountOnly(request.getCountOnly())
                 .setWithCount(true);
         if (RangeOrder.sortsFirstKeysOnly(request)) {
-            // TxnAnswers sorts these keys and applies the limit.
+            // EtcdTxnResponses sorts these keys and applies the limit.
             return range.setLimit(request.getLimit() + 1)
                     .setKeysOnly(!RangeOrder.needsValues(request))
                     .build();

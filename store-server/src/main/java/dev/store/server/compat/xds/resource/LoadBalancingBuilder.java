@@ -58,7 +58,7 @@ final class LoadBalancingBuilder {
                         .setHashFunction(RingHash.HashFunction.XX_HASH)
                         .build());
             case BALANCING_ROUND_ROBIN -> list(roundRobin);
-            // Proxies use endpoint weights. gRPC supports only locality weights; see EndpointForm.
+            // Proxies use endpoint weights. gRPC supports only locality weights; see EndpointBuilder.
             case BALANCING_WEIGHTED, BALANCING_UNSPECIFIED, UNRECOGNIZED ->
                 nodeInfo.isProxy() ? list(roundRobin) : list(weightedByLocality(roundRobin), roundRobin);
         };

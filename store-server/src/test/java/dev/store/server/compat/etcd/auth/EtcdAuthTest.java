@@ -55,7 +55,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests etcd's Auth service, including the error texts that etcd's clients compare. */
+/** Tests etcd's Auth service, including the error messages that etcd's clients compare. */
 class EtcdAuthTest extends OneEtcdNode {
     private static final String PASSWORD = "correct horse";
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
