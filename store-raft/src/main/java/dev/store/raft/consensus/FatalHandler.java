@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a fatal error of a member: its disk, log or state machine failed, it was removed, or its state diverged. In
- * production the handler exits the process, which must not remain as a zombie that holds a place in the cluster.
+ * production the handler exits the process, so that a member that can no longer work does not appear to be running.
  */
 @FunctionalInterface
 public interface FatalHandler {

@@ -6,7 +6,10 @@ import java.util.logging.Logger;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.util.ExitUtils;
 
-/** Keeps Ratis from changing a JVM that belongs to another program. */
+/**
+ * Prevents Ratis from changing JVM-wide state, such as system properties and the default exception handler, and from
+ * exiting the JVM. The JVM may belong to a program that embeds Store.
+ */
 public final class RatisIsolation {
     private static final String ALLOCATOR_PROPERTY =
             "org.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads";

@@ -9,7 +9,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The threads that a replica has besides those of Ratis, separated by what may block them. */
+/**
+ * The threads that a replica runs in addition to those of Ratis. Tasks are assigned to threads by the kind of operation
+ * that may block them.
+ */
 final class ReplicaThreads {
     private final ScheduledExecutorService timer;
     private final ScheduledExecutorService background;

@@ -13,8 +13,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shuts the member down, with a reason, when Ratis has stopped or the member was removed. A closed Ratis division in a
- * live process would be a zombie, which holds a place in the cluster and does no work.
+ * Shuts this member down and reports the reason when Ratis has stopped or the member was removed from the cluster. If
+ * Ratis closed its Raft server for the group (a "division") and the process kept running, the member would keep its
+ * place in the cluster without doing any work.
  */
 final class Supervisor {
     /**

@@ -11,8 +11,9 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The appender that Store uses. While its follower is up to date, a {@link LinkSender} sends the entries, and Ratis' own loop sees none
- * and sends only heartbeats. At all other times Ratis sends the entries over gRPC.
+ * The log appender that Store installs in Ratis for each follower. While the follower is up to date, a
+ * {@link LinkSender} sends the entries, and Ratis' replication loop sends only heartbeats. At all other times Ratis
+ * sends the entries over gRPC.
  */
 final class LinkAppender extends ResendingAppender {
     private final LinkSender sender;

@@ -11,9 +11,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Monitors the responses that this member expects from its peers, and reconnects to unresponsive ones (see
- * {@link UnresponsivePeers}). A leader has two connections to each follower, for entries and for heartbeats, and either can
- * fail alone. A member without a leader expects votes from all peers.
+ * Monitors the responses that this member expects from its peers, and reconnects to unresponsive peers (see
+ * {@link UnresponsivePeers}). A leader has two connections to each follower, one for entries and one for heartbeats,
+ * and each can fail independently. A member without a leader expects votes from all peers.
  */
 public final class PeerMonitor {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);

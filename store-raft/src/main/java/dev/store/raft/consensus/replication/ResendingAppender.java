@@ -9,18 +9,23 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An appender that resends entries that a follower acknowledged and then lost, for example in a torn write at the end
- * of its log.
+ * A log appender that resends entries in two cases in which Ratis 3.3.0 would stall replication to a follower.
  *
- * <p>Ratis 3.3.0 moves the next index back below the match index only in response to entries, never to a heartbeat
- * ({@code LogAppenderBase.getNextIndexForInconsistency}). From the eleventh consecutive failure on, it sleeps after
- * each one. By then a heartbeat is due and no entries are sent, so the follower waits for the rest of the leader's
- * term. Moving back is safe: a follower skips entries that it has, acknowledges them only once they are synced
- * ({@code DurableAppends}), and returns the index to continue from if they were applied.
+ * <p>Case 1: the follower acknowledged entries and then lost them, for example in a torn write at the end of its log.
+ * The leader must then lower the follower's next index below its match index. Ratis does that only when the follower
+ * rejects a request with entries, never when it rejects a heartbeat
+ * ({@code LogAppenderBase.getNextIndexForInconsistency}). From the eleventh consecutive failure on, Ratis also sleeps
+ * after each failure. When it wakes, a heartbeat is due, so it sends the heartbeat instead of entries. The follower
+ * would therefore receive no entries for the rest of the leader's term. This class lowers the next index after any
+ * rejection.
  *
- * <p>It also asks again for an acknowledgement that was lost with its connection. Ratis keeps the next index then
- * ({@code GrpcLogAppender.resetClient}), and heartbeats do not move the match index, so a write that needs this
- * follower would wait for the next write.
+ * <p>Lowering the next index is safe. The follower skips entries that it already has, and acknowledges them only once
+ * they are synced ({@code DurableAppends}). If it has already applied them, it returns the index to continue from.
+ *
+ * <p>Case 2: a connection broke, and an acknowledgement was lost with it. Ratis keeps the next index
+ * ({@code GrpcLogAppender.resetClient}), and heartbeats do not advance the match index. A write that needs this
+ * follower for its quorum would wait until the next write. This class resends the last entry, so that the follower
+ * acknowledges it again.
  */
 class ResendingAppender extends SnapshotAppender {
     ResendingAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {

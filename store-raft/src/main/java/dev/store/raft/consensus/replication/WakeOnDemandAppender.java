@@ -7,17 +7,17 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * An appender that is woken exactly when it has something to send.
+ * A log appender whose thread is woken only when it has something to send.
  *
- * <p>Ratis 3.3.0 wakes the appenders of all followers on each reply from any of them, and on each advance of the commit
- * index ({@code LeaderStateImpl.commitIndexChanged}, {@code updateCommit}). That is half a dozen wakeups for an entry
- * that each appender sends once. They find nothing and sleep again, but a wakeup costs more than most of the work for
- * an entry. Skipping them is safe: a later entry has its own signal, and heartbeats fall due by the timeout.
+ * <p>Ratis 3.3.0 wakes the appenders of all followers on each reply from any follower, and on each advance of the
+ * commit index ({@code LeaderStateImpl.commitIndexChanged}, {@code updateCommit}). That causes about six wakeups for an
+ * entry that each appender sends once. The extra wakeups find no work, but a wakeup costs more than most of the work
+ * for an entry. Skipping them is safe: a later entry sends its own signal, and a timeout triggers the heartbeats.
  *
- * <p>Ratis' appender also does not sleep while it has no stream to the follower, as after each failure, although it
- * sends nothing until a heartbeat is due ({@code GrpcLogAppender.getWaitTimeMs},
- * {@code LogAppenderBase.newAppendEntriesRequest}). It kept a core busy for most of the first second after a member
- * went down.
+ * <p>Ratis' appender also busy-waits while it has no stream to the follower, which is the case after each failure. It
+ * sends nothing until a heartbeat is due, but does not sleep ({@code GrpcLogAppender.getWaitTimeMs},
+ * {@code LogAppenderBase.newAppendEntriesRequest}). That would keep a core busy for most of the first second after a
+ * member goes down.
  */
 class WakeOnDemandAppender extends GrpcLogAppender {
     private final AppenderSignal signal;

@@ -14,8 +14,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Delays a write whose result depends on {@link TxnRules#ETCD} until it is known whether all members support these rules. While an
- * older member remains, the write is applied by the older rules, and a value above {@link Limits#VALUE_BYTES} is refused.
+ * Delays certain etcd writes until this member knows whether the whole cluster supports etcd's transaction semantics
+ * ({@link TxnRules#ETCD}). Only writes whose result depends on those semantics wait.
+ *
+ * <p>During a rolling upgrade, a member of an older version may not support them. The write is then applied with the
+ * previous semantics, and a value larger than {@link Limits#VALUE_BYTES} is rejected.
  */
 public final class FeatureLevelBarrier {
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);

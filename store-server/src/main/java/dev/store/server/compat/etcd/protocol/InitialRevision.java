@@ -16,10 +16,11 @@ import java.util.function.Supplier;
 /**
  * Makes sure that the keyspace has reached revision 1 before any etcd call reads or writes.
  *
- * <p>A new keyspace is at revision 0, which etcd's clients take for "none". Kubernetes rejects it. The client library's
- * locks wait for keys up to the revision before their own, so a key created at revision 1 would wait without a bound.
- * etcd itself starts at revision 1 and creates its first key at 2. So this class writes a sentinel among the internal
- * keys, which ordinary ranges do not show. Revisions are then the same in both protocols.
+ * <p>A new keyspace is at revision 0, which etcd's clients treat as "no revision". Kubernetes rejects revision 0. A
+ * lock of etcd's client library waits for the keys that were created up to the revision before its own key. For a key
+ * created at revision 1, that bound is 0, which means no bound. etcd itself starts at revision 1 and creates its first
+ * key at revision 2. This class therefore writes an internal sentinel key, which ordinary ranges do not return.
+ * Revisions are then the same in both protocols.
  */
 public final class InitialRevision {
     private static final ByteString KEY = RecordKey.of(RecordKind.ORIGIN);
