@@ -63,7 +63,7 @@ final class RunCommand implements Callable<Integer> {
                                 outcome.toRecord(),
                                 cells.size() == 1
                                         ? directory
-                                        : directory.resolve(outcome.cell().name())))
+                                        : directory.resolve(outcome.spec().name())))
                         .toList(),
                 directory));
         return RunResult.Status.of(outcomes.stream().map(RunResult::status).toList())

@@ -36,7 +36,7 @@ final class VersionCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Map<String, StatusResponse> members = clientOnly ? Map.of() : members();
         if (json()) {
             Json document = new Json()
@@ -66,7 +66,7 @@ final class VersionCommand extends CallCommand {
         Map<String, StatusResponse> versions = new LinkedHashMap<>();
         List<Endpoint> endpoints = cluster.endpoints(context.environment());
         for (Endpoint endpoint : endpoints) {
-            try (BlockingClient each = calls(
+            try (BlockingClient each = blockingClient(
                     List.of(endpoint), cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
                 versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {

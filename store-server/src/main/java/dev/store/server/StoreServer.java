@@ -111,15 +111,15 @@ public final class StoreServer implements AutoCloseable {
         }
         grpc.addInternal(new PeerCallbackService(members.guard()))
                 .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
-        ServerContext core = core(authorizer, metrics(grpc));
+        ServerContext context = context(authorizer, metrics(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls);
-        routes.add(metrics(core, grpc, tls)).add(new ScrapeTargets());
+        routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets());
         tracing = new NodeTracing(settings);
         tracing.install(grpc, routes, replica);
         for (ServerModule module : modules) {
-            module.open(core, new Ports(grpc, routes));
+            module.open(context, new Ports(grpc, routes));
         }
-        MemberService memberService = new MemberService(replica.localCalls(), core.statusReporter()::complete);
+        MemberService memberService = new MemberService(replica.localCalls(), context.statusReporter()::complete);
         grpc.addInternal(memberService);
         forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
@@ -151,7 +151,7 @@ public final class StoreServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    private MetricsEndpoint metrics(ServerContext core, GrpcPort grpc, @Nullable NodeTls tls) {
+    private MetricsEndpoint metrics(ServerContext context, GrpcPort grpc, @Nullable NodeTls tls) {
         List<MetricsSource> parts = new ArrayList<>();
         modules.forEach(module -> parts.add(module::measure));
         if (tls != null) {
@@ -160,7 +160,7 @@ public final class StoreServer implements AutoCloseable {
                     "Earliest expiry of the certificates that this node needs.",
                     tls.expiresAt().getEpochSecond()));
         }
-        return new MetricsEndpoint(replica, core.statusReporter(), grpc.metrics(), core.authorizer(), parts);
+        return new MetricsEndpoint(replica, context.statusReporter(), grpc.metrics(), context.authorizer(), parts);
     }
 
     private void startJobs() {
@@ -300,7 +300,7 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    private ServerContext core(Authorizer authorizer, NodeStatusReporter metrics) {
+    private ServerContext context(Authorizer authorizer, NodeStatusReporter metrics) {
         ResponseHeaders headers = new ResponseHeaders(replica);
         Reads reading = new Reads(replica, reads, settings.peer().readTimeout());
         Records records = new Records(replica, reading, feed, settings.peer().readTimeout());

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ModuleHooksTest {
     private final AtomicInteger leaderRuns = new AtomicInteger();
     private final AtomicInteger ticks = new AtomicInteger();
-    private final ServerModule jobs = (core, ports) -> {
-        core.everyOnLeader(Duration.ofMillis(10), "leader", leaderRuns::incrementAndGet);
-        core.threads().every(Duration.ofMillis(10), "tick", ticks::incrementAndGet);
+    private final ServerModule jobs = (context, ports) -> {
+        context.everyOnLeader(Duration.ofMillis(10), "leader", leaderRuns::incrementAndGet);
+        context.threads().every(Duration.ofMillis(10), "tick", ticks::incrementAndGet);
     };
 
     @Test
@@ -70,7 +70,7 @@ class ModuleHooksTest {
         }
 
         @Override
-        public void open(ServerContext core, Ports ports) {
+        public void open(ServerContext context, Ports ports) {
             throw new AssertionError("a disabled module was opened");
         }
     }

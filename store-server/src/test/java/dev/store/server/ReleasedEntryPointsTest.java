@@ -2,7 +2,7 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.testing.Released;
+import dev.store.server.testing.ReleasedLists;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,6 +18,6 @@ class ReleasedEntryPointsTest {
                 .map(Method::toGenericString)
                 .toList();
 
-        assertThat(Released.missing("entry-points.txt", methods)).isEmpty();
+        assertThat(ReleasedLists.missing("entry-points.txt", methods)).isEmpty();
     }
 }

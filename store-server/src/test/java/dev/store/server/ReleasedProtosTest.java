@@ -14,7 +14,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.LockOwnerRecord;
-import dev.store.server.testing.Released;
+import dev.store.server.testing.ReleasedLists;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import java.util.HashSet;
@@ -63,7 +63,7 @@ class ReleasedProtosTest {
         }
         STORED.forEach(this::describe);
 
-        assertThat(Released.missing("protos.txt", lines)).isEmpty();
+        assertThat(ReleasedLists.missing("protos.txt", lines)).isEmpty();
     }
 
     private void describe(FileDescriptor file) {

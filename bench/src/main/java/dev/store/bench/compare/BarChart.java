@@ -28,16 +28,16 @@ final class BarChart {
         int y = 4;
         for (Results.Line line : lines) {
             double most = results.setup().peers().stream()
-                    .flatMap(peer -> results.spread(line, peer, metric).stream())
+                    .flatMap(system -> results.spread(line, system, metric).stream())
                     .mapToDouble(MedianRange::median)
                     .max()
                     .orElse(0);
             if (most > 0) {
                 svg.append(text(0, y + 12, "label", line.job().label()));
-                for (SystemUnderTest peer : results.setup().peers()) {
-                    Optional<MedianRange> spread = results.spread(line, peer, metric);
+                for (SystemUnderTest system : results.setup().peers()) {
+                    Optional<MedianRange> spread = results.spread(line, system, metric);
                     if (spread.isPresent()) {
-                        svg.append(bar(line, peer, metric, spread.get(), most, y));
+                        svg.append(bar(line, system, metric, spread.get(), most, y));
                         y += ROW;
                     }
                 }
@@ -55,30 +55,30 @@ final class BarChart {
                         svg);
     }
 
-    private String bar(Results.Line line, SystemUnderTest peer, Metric metric, MedianRange spread, double most, int y) {
+    private String bar(Results.Line line, SystemUnderTest system, Metric metric, MedianRange spread, double most, int y) {
         double room = WIDTH - LABELS - VALUE_WIDTH;
         double width = Math.max(1, room * spread.median() / most);
-        String factor = peer == results.setup().base()
+        String factor = system == results.setup().base()
                 ? ""
-                : results.ratio(line, peer, metric)
+                : results.ratio(line, system, metric)
                         .map(ratio -> "  " + ratio.asFactor())
                         .orElse("");
         return String.format(
                         Locale.ROOT,
                         "<rect class='%s' x='%d' y='%d' width='%.1f' height='%d'><title>%s: %s to %s in the blocks</title></rect>",
-                        peer.label(),
+                        system.label(),
                         LABELS,
                         y,
                         width,
                         ROW - 3,
-                        peer.label(),
+                        system.label(),
                         MedianRange.shorten(spread.min()),
                         MedianRange.shorten(spread.max()))
                 + text(
                         LABELS + width + 6,
                         y + 12,
                         "value",
-                        peer.label() + "  " + MedianRange.shorten(spread.median()) + factor);
+                        system.label() + "  " + MedianRange.shorten(spread.median()) + factor);
     }
 
     private static String text(double x, int y, String style, String text) {

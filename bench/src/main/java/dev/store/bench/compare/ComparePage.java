@@ -105,9 +105,9 @@ final class ComparePage {
 
     private void curves(StringBuilder html) {
         StringBuilder drawings = new StringBuilder();
-        for (WorkloadType work : ScalingCurve.workloadsOf(results)) {
+        for (WorkloadType workload : ScalingCurve.workloadsOf(results)) {
             for (Metric metric : List.of(Metric.PER_SECOND, Metric.SERVER_CPU, Metric.P50, Metric.P99)) {
-                drawings.append(new ScalingCurve(results, work, metric).svg());
+                drawings.append(new ScalingCurve(results, workload, metric).svg());
             }
         }
         section(html, "Scaling curves", drawings.toString());

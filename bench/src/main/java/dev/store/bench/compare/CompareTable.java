@@ -66,8 +66,8 @@ final class CompareTable {
         rows.add(head);
         for (Results.Line line : results.lines()) {
             if (line.phase() != Phase.ONCE) {
-                for (SystemUnderTest peer : results.setup().peers()) {
-                    row(line, peer, WORKLOAD_METRICS).ifPresent(rows::add);
+                for (SystemUnderTest system : results.setup().peers()) {
+                    row(line, system, WORKLOAD_METRICS).ifPresent(rows::add);
                 }
             }
         }
@@ -87,9 +87,9 @@ final class CompareTable {
                 "vs. " + results.setup().base().label()));
         for (Results.Line line : results.lines()) {
             if (line.phase() == Phase.ONCE) {
-                for (SystemUnderTest peer : results.setup().peers()) {
+                for (SystemUnderTest system : results.setup().peers()) {
                     for (Metric metric : List.of(Metric.MILLIS, Metric.RESIDENT)) {
-                        event(line, peer, metric).ifPresent(rows::add);
+                        event(line, system, metric).ifPresent(rows::add);
                     }
                 }
             }
@@ -97,47 +97,47 @@ final class CompareTable {
         return rows;
     }
 
-    private Optional<List<String>> row(Results.Line line, SystemUnderTest peer, List<Metric> metrics) {
-        if (results.isUnsupported(peer, line.job())) {
+    private Optional<List<String>> row(Results.Line line, SystemUnderTest system, List<Metric> metrics) {
+        if (results.isUnsupported(system, line.job())) {
             List<String> row =
-                    new ArrayList<>(List.of(line.job().label(), line.phase().title(), peer.label(), "no equivalent"));
+                    new ArrayList<>(List.of(line.job().label(), line.phase().title(), system.label(), "no equivalent"));
             int width = 3 + metrics.size() + COMPARED.size();
             while (row.size() < width) {
                 row.add("");
             }
             return Optional.of(row);
         }
-        if (results.spread(line, peer, Metric.PER_SECOND).isEmpty()) {
+        if (results.spread(line, system, Metric.PER_SECOND).isEmpty()) {
             return Optional.empty();
         }
         List<String> row =
-                new ArrayList<>(List.of(line.job().label(), line.phase().title(), peer.label()));
+                new ArrayList<>(List.of(line.job().label(), line.phase().title(), system.label()));
         for (Metric metric : metrics) {
-            row.add(results.spread(line, peer, metric)
+            row.add(results.spread(line, system, metric)
                     .map(spread -> MedianRange.shorten(spread.median()))
                     .orElse(""));
             if (COMPARED.contains(metric)) {
-                row.add(factor(line, peer, metric));
+                row.add(factor(line, system, metric));
             }
         }
         return Optional.of(row);
     }
 
-    private Optional<List<String>> event(Results.Line line, SystemUnderTest peer, Metric metric) {
-        return results.spread(line, peer, metric)
+    private Optional<List<String>> event(Results.Line line, SystemUnderTest system, Metric metric) {
+        return results.spread(line, system, metric)
                 .map(spread -> List.of(
                         line.job().label(),
-                        peer.label(),
+                        system.label(),
                         MedianRange.shorten(spread.median()),
                         MedianRange.shorten(spread.min()),
                         MedianRange.shorten(spread.max()),
                         metric.title(),
-                        factor(line, peer, metric)));
+                        factor(line, system, metric)));
     }
 
-    private String factor(Results.Line line, SystemUnderTest peer, Metric metric) {
-        return peer == results.setup().base()
+    private String factor(Results.Line line, SystemUnderTest system, Metric metric) {
+        return system == results.setup().base()
                 ? ""
-                : results.ratio(line, peer, metric).map(MedianRange::asFactor).orElse("");
+                : results.ratio(line, system, metric).map(MedianRange::asFactor).orElse("");
     }
 }

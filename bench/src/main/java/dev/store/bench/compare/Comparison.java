@@ -43,27 +43,27 @@ public final class Comparison {
     private void measure(Stage stage, int block) {
         List<Job> jobs = setup.jobs(stage);
         List<SystemUnderTest> order = BlockOrder.of(setup.peers(), block);
-        IdleWaiter quiet = new IdleWaiter(progress);
+        IdleWaiter idleWaiter = new IdleWaiter(progress);
         if (stage == Stage.EVENT) {
             EventStage events = new EventStage(setup, results, progress, block);
             for (Job job : jobs) {
-                for (SystemUnderTest peer : order) {
-                    quiet.await();
-                    events.measure(peer, job);
+                for (SystemUnderTest system : order) {
+                    idleWaiter.await();
+                    events.measure(system, job);
                 }
             }
             return;
         }
         for (List<Job> shared : setup.jobsByCluster(stage)) {
             LoadStage loads = new LoadStage(setup, results, progress, stage, shared, block);
-            for (SystemUnderTest peer : order) {
-                quiet.await();
+            for (SystemUnderTest system : order) {
+                idleWaiter.await();
                 try {
-                    loads.measure(peer);
+                    loads.measure(system);
                 } catch (RuntimeException e) {
                     String what = "all " + stage.name().toLowerCase(Locale.ROOT);
-                    results.failed(block, peer, what, String.valueOf(e.getMessage()));
-                    progress.printf("bench: %s: %s%n", peer.label(), e);
+                    results.failed(block, system, what, String.valueOf(e.getMessage()));
+                    progress.printf("bench: %s: %s%n", system.label(), e);
                 }
             }
         }

@@ -44,36 +44,36 @@ final class EventStage {
     }
 
     /** Measures one system, and records a failure instead of throwing it. */
-    void measure(SystemUnderTest peer, Job job) {
-        progress.printf("bench: block %d, %s: %s%n", block, peer.label(), job.label());
-        try (Cluster cluster = peer.start(setup.home())) {
+    void measure(SystemUnderTest system, Job job) {
+        progress.printf("bench: block %d, %s: %s%n", block, system.label(), job.label());
+        try (Cluster cluster = system.start(setup.home())) {
             Optional<Double> value =
                     switch (job.type()) {
-                        case EXPIRY -> expiry(peer, cluster, job.count());
-                        case RECOVERY_POLLING -> Optional.of(recovery(peer, cluster, POLL_TIMEOUT));
-                        case RECOVERY_BLOCKING -> Optional.of(recovery(peer, cluster, MAX_DURATION));
-                        case STARTUP -> Optional.of(startUp(peer, cluster, job.count()));
-                        case MEMORY -> Optional.of(memory(peer, cluster, job.count()));
-                        case MEMORY_WATCHED -> memoryWatched(peer, cluster, job.count());
+                        case EXPIRY -> expiry(system, cluster, job.count());
+                        case RECOVERY_POLLING -> Optional.of(recovery(system, cluster, POLL_TIMEOUT));
+                        case RECOVERY_BLOCKING -> Optional.of(recovery(system, cluster, MAX_DURATION));
+                        case STARTUP -> Optional.of(startUp(system, cluster, job.count()));
+                        case MEMORY -> Optional.of(memory(system, cluster, job.count()));
+                        case MEMORY_WATCHED -> memoryWatched(system, cluster, job.count());
                         default -> throw new IllegalArgumentException(job.label() + " is not a one-time event");
                     };
             if (value.isEmpty()) {
-                results.markUnsupported(peer, job);
-                progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
+                results.markUnsupported(system, job);
+                progress.printf("bench: %s: %s: this system has no equivalent workload%n", system.label(), job.label());
                 return;
             }
             boolean memory = job.type() == WorkloadType.MEMORY || job.type() == WorkloadType.MEMORY_WATCHED;
             Metric metric = memory ? Metric.RESIDENT : Metric.MILLIS;
             progress.printf("bench: %s: %s %s%n", job.label(), MedianRange.shorten(value.get()), metric.title());
-            results.add(new Sample(block, peer, job, Phase.ONCE, Map.of(metric, value.get())));
+            results.add(new Sample(block, system, job, Phase.ONCE, Map.of(metric, value.get())));
         } catch (RuntimeException e) {
-            results.failed(block, peer, job.label(), String.valueOf(e.getMessage()));
-            progress.printf("bench: %s: %s%n", peer.label(), e);
+            results.failed(block, system, job.label(), String.valueOf(e.getMessage()));
+            progress.printf("bench: %s: %s%n", system.label(), e);
         }
     }
 
-    private Optional<Double> expiry(SystemUnderTest peer, Cluster cluster, int leases) {
-        try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
+    private Optional<Double> expiry(SystemUnderTest system, Cluster cluster, int leases) {
+        try (Session session = system.open(cluster, SystemUnderTest.NODES)) {
             Optional<Session.MassExpiry> massExpiry = session.massExpiry();
             if (massExpiry.isEmpty()) {
                 return Optional.empty();
@@ -90,8 +90,8 @@ final class EventStage {
     }
 
     /** Returns the time from killing the leader until a surviving node acknowledges a put. */
-    private double recovery(SystemUnderTest peer, Cluster cluster, Duration timeout) {
-        try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
+    private double recovery(SystemUnderTest system, Cluster cluster, Duration timeout) {
+        try (Session session = system.open(cluster, SystemUnderTest.NODES)) {
             warm(session, cluster);
             int leader = cluster.leader();
             List<Integer> left = IntStream.range(0, SystemUnderTest.NODES)
@@ -114,8 +114,8 @@ final class EventStage {
         }
     }
 
-    private double startUp(SystemUnderTest peer, Cluster cluster, int keys) {
-        fill(peer, cluster, keys);
+    private double startUp(SystemUnderTest system, Cluster cluster, int keys) {
+        fill(system, cluster, keys);
         cluster.stop();
         long start = System.nanoTime();
         cluster.launch();
@@ -124,7 +124,7 @@ final class EventStage {
             Optional<Integer> open = ports.anyOpen();
             if (open.isPresent()) {
                 // Use a new session each time, because a refused connection would back off before it retries.
-                try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
+                try (Session session = system.open(cluster, SystemUnderTest.NODES)) {
                     session.read(open.get(), Duration.ofSeconds(1)).join();
                     return millisSince(start);
                 } catch (CompletionException e) {
@@ -136,16 +136,16 @@ final class EventStage {
         }
     }
 
-    private double memory(SystemUnderTest peer, Cluster cluster, int keys) {
-        fill(peer, cluster, keys);
+    private double memory(SystemUnderTest system, Cluster cluster, int keys) {
+        fill(system, cluster, keys);
         return settled(cluster);
     }
 
-    private Optional<Double> memoryWatched(SystemUnderTest peer, Cluster cluster, int watchers) {
+    private Optional<Double> memoryWatched(SystemUnderTest system, Cluster cluster, int watchers) {
         Job job = new Job(WorkloadType.PUT_IDLE_WATCHES, watchers, SystemUnderTest.NODES);
         LoadSettings settings = setup.sizes().settings(setup.sizes().keySpace(), watchers);
         LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
-        try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
+        try (Session session = system.open(cluster, SystemUnderTest.NODES)) {
             Optional<Workload> watched = session.workload(job, settings, driver);
             if (watched.isEmpty()) {
                 return Optional.empty();
@@ -162,9 +162,9 @@ final class EventStage {
         return ProcessStats.of(cluster.pids()).residentBytes() / (double) (1 << 20);
     }
 
-    private void fill(SystemUnderTest peer, Cluster cluster, int keys) {
+    private void fill(SystemUnderTest system, Cluster cluster, int keys) {
         if (keys > 0) {
-            try (Session session = peer.open(cluster, SystemUnderTest.NODES)) {
+            try (Session session = system.open(cluster, SystemUnderTest.NODES)) {
                 session.preload(setup.sizes().settings(keys, 0));
             }
         }

@@ -50,18 +50,18 @@ final class LoadStage {
     }
 
     /** Measures one system. A failed job is recorded, and the others still run while the nodes are alive. */
-    void measure(SystemUnderTest peer) {
-        try (Cluster cluster = peer.start(setup.home())) {
+    void measure(SystemUnderTest system) {
+        try (Cluster cluster = system.start(setup.home())) {
             if (stage != Stage.WRITES) {
-                preload(peer, cluster);
+                preload(system, cluster);
             }
             boolean fresh = true;
             for (Job job : jobs) {
                 try {
-                    fresh = !measure(peer, cluster, job, fresh) && fresh;
+                    fresh = !measure(system, cluster, job, fresh) && fresh;
                 } catch (RuntimeException e) {
-                    results.failed(block, peer, job.label(), String.valueOf(e.getMessage()));
-                    progress.printf("bench: %s: %s%s%n", peer.label(), e, cluster.logs());
+                    results.failed(block, system, job.label(), String.valueOf(e.getMessage()));
+                    progress.printf("bench: %s: %s%s%n", system.label(), e, cluster.logs());
                 }
                 cluster.checkAlive();
             }
@@ -72,8 +72,8 @@ final class LoadStage {
      * Loads the keys, then restarts the cluster: on each read, etcd 3.4.23 copies a buffer whose size depends on the
      * preceding writes.
      */
-    private void preload(SystemUnderTest peer, Cluster cluster) {
-        try (Session session = peer.open(cluster, PRELOADING_CONNECTIONS)) {
+    private void preload(SystemUnderTest system, Cluster cluster) {
+        try (Session session = system.open(cluster, PRELOADING_CONNECTIONS)) {
             session.preload(setup.sizes().settings(keySpace, 0));
         }
         cluster.stop();
@@ -82,7 +82,7 @@ final class LoadStage {
     }
 
     /** Runs one job, and returns whether the system supports it. */
-    private boolean measure(SystemUnderTest peer, Cluster cluster, Job job, boolean fresh) {
+    private boolean measure(SystemUnderTest system, Cluster cluster, Job job, boolean fresh) {
         Duration warmUp = fresh ? setup.times().fresh() : setup.times().warmUp();
         boolean fixedRate = job.type() == WorkloadType.WATCH_DELAY;
         boolean cold = fresh && stage == Stage.WRITES && !fixedRate && warmUp.compareTo(COLD) >= 0;
@@ -92,15 +92,15 @@ final class LoadStage {
                 warmUp,
                 setup.times().measured(),
                 cold ? COLD : Duration.ZERO);
-        if (!run(peer, cluster, job, plan)) {
-            results.markUnsupported(peer, job);
-            progress.printf("bench: %s: %s: this system has no equivalent workload%n", peer.label(), job.label());
+        if (!run(system, cluster, job, plan)) {
+            results.markUnsupported(system, job);
+            progress.printf("bench: %s: %s: this system has no equivalent workload%n", system.label(), job.label());
             return false;
         }
         double rate = results.slowest(job, 1) / 2;
         if (block > 1 && rate > 0 && hasSteadyRate(job.type())) {
             run(
-                    peer,
+                    system,
                     cluster,
                     job,
                     new LoadPlan(
@@ -114,21 +114,21 @@ final class LoadStage {
     }
 
     /** A workload whose clients wait for each other by design has no meaningful latency at half the rate. */
-    private static boolean hasSteadyRate(WorkloadType work) {
-        return !work.countsEvents() && work != WorkloadType.LOCK_CONTENDED;
+    private static boolean hasSteadyRate(WorkloadType workloadType) {
+        return !workloadType.countsEvents() && workloadType != WorkloadType.LOCK_CONTENDED;
     }
 
-    private boolean run(SystemUnderTest peer, Cluster cluster, Job job, LoadPlan plan) {
+    private boolean run(SystemUnderTest system, Cluster cluster, Job job, LoadPlan plan) {
         progress.printf(
                 "bench: block %d, %s: %s%s%n",
                 block,
-                peer.label(),
+                system.label(),
                 job.label(),
                 plan.rate() > 0 ? String.format(Locale.ROOT, ", %.0f per second", plan.rate()) : "");
         LoadSettings settings = job.type() == WorkloadType.PUT_IDLE_WATCHES
                 ? LoadSettings.idle(keySpace, setup.sizes().valueBytes(), job.watchers())
                 : setup.sizes().settings(keySpace, job.watchers());
-        try (Session session = peer.open(cluster, job.connections())) {
+        try (Session session = system.open(cluster, job.connections())) {
             LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), progress);
             Optional<Workload> found = session.workload(job, settings, driver);
             if (found.isEmpty()) {
@@ -143,7 +143,7 @@ final class LoadStage {
                     Map<Metric, Double> values = new EnumMap<>(SampleMetrics.of(job.type(), measurement));
                     values.put(Metric.OTHERS, otherCores);
                     Phase phase = cold ? Phase.COLD : plan.rate() > 0 ? Phase.STEADY : Phase.FULL;
-                    results.add(new Sample(block, peer, job, phase, values));
+                    results.add(new Sample(block, system, job, phase, values));
                 }
             }
             return true;

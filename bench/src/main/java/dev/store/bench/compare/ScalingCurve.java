@@ -25,12 +25,12 @@ final class ScalingCurve {
     private static final int RIGHT = 14;
 
     private final Results results;
-    private final WorkloadType work;
+    private final WorkloadType workload;
     private final Metric metric;
 
-    ScalingCurve(Results results, WorkloadType work, Metric metric) {
+    ScalingCurve(Results results, WorkloadType workload, Metric metric) {
         this.results = results;
-        this.work = work;
+        this.workload = workload;
         this.metric = metric;
     }
 
@@ -41,7 +41,7 @@ final class ScalingCurve {
     private List<Results.Line> lines() {
         TreeMap<Integer, Results.Line> byCount = new TreeMap<>();
         for (Results.Line line : results.lines()) {
-            if (line.job().type() == work && line.phase() == Phase.FULL) {
+            if (line.job().type() == workload && line.phase() == Phase.FULL) {
                 byCount.putIfAbsent(line.job().count(), line);
             }
         }
@@ -52,7 +52,7 @@ final class ScalingCurve {
     String svg() {
         List<Results.Line> lines = lines();
         List<Point> all = new ArrayList<>();
-        results.setup().peers().forEach(peer -> all.addAll(points(lines, peer)));
+        results.setup().peers().forEach(system -> all.addAll(points(lines, system)));
         if (lines.size() < MIN_POINTS || all.isEmpty()) {
             return "";
         }
@@ -65,8 +65,8 @@ final class ScalingCurve {
                 "<svg class='curve' viewBox='0 0 %d %d' role='img'><title>%s</title><text class='label' x='4' y='14'>%s</text>",
                 WIDTH,
                 HEIGHT,
-                Html.escape(work.label()),
-                Html.escape(work.label() + ", " + metric.title())));
+                Html.escape(workload.label()),
+                Html.escape(workload.label() + ", " + metric.title())));
         grid(svg, low, high);
         for (Results.Line line : lines) {
             int count = line.job().count();
@@ -82,16 +82,16 @@ final class ScalingCurve {
                 "<text class='tick' text-anchor='end' x='%d' y='%d'>%s</text>",
                 WIDTH - RIGHT,
                 HEIGHT - 3,
-                work.sizeUnit().plural()));
-        for (SystemUnderTest peer : results.setup().peers()) {
+                workload.sizeUnit().plural()));
+        for (SystemUnderTest system : results.setup().peers()) {
             StringBuilder points = new StringBuilder();
-            for (Point point : points(lines, peer)) {
+            for (Point point : points(lines, system)) {
                 points.append(String.format(
                         Locale.ROOT, "%.1f,%.1f ", x(point.count(), fewest, most), y(point.value(), low, high)));
             }
             svg.append(String.format(
                     "<polyline class='%s' points='%s'><title>%s</title></polyline>",
-                    peer.label(), points, peer.label()));
+                    system.label(), points, system.label()));
         }
         return svg.append("</svg>").toString();
     }
@@ -101,7 +101,7 @@ final class ScalingCurve {
         return results.setup().jobs().stream()
                 .map(Job::type)
                 .distinct()
-                .filter(work -> new ScalingCurve(results, work, Metric.PER_SECOND)
+                .filter(workload -> new ScalingCurve(results, workload, Metric.PER_SECOND)
                                 .lines()
                                 .size()
                         >= MIN_POINTS)
@@ -109,10 +109,10 @@ final class ScalingCurve {
                 .toList();
     }
 
-    private List<Point> points(List<Results.Line> lines, SystemUnderTest peer) {
+    private List<Point> points(List<Results.Line> lines, SystemUnderTest system) {
         List<Point> points = new ArrayList<>();
         for (Results.Line line : lines) {
-            Optional<MedianRange> result = results.spread(line, peer, metric);
+            Optional<MedianRange> result = results.spread(line, system, metric);
             result.filter(spread -> spread.median() > 0)
                     .ifPresent(spread -> points.add(new Point(line.job().count(), spread.median())));
         }

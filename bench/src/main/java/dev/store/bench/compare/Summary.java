@@ -53,14 +53,14 @@ public final class Summary {
     public String run() {
         warmUpDriver();
         SummaryTable table = new SummaryTable(options.peers());
-        IdleWaiter quiet = new IdleWaiter(progress);
+        IdleWaiter idleWaiter = new IdleWaiter(progress);
         for (int block = 1; block <= options.blocks(); block++) {
             for (Scenario scenario : options.scenarios()) {
-                for (SystemUnderTest peer : BlockOrder.of(options.peers(), block)) {
-                    quiet.await();
-                    try (Trial trial = new Trial(options, peer, progress)) {
+                for (SystemUnderTest system : BlockOrder.of(options.peers(), block)) {
+                    idleWaiter.await();
+                    try (Trial trial = new Trial(options, system, progress)) {
                         scenario.run(trial);
-                        trial.results().forEach((row, value) -> table.add(row, peer, value));
+                        trial.results().forEach((row, value) -> table.add(row, system, value));
                     }
                 }
             }

@@ -18,18 +18,18 @@ final class SummaryTable {
     }
 
     /** Adds a result. The n-th results of all systems in a row are compared with each other. */
-    void add(String row, SystemUnderTest peer, double value) {
+    void add(String row, SystemUnderTest system, double value) {
         rows.computeIfAbsent(row, unused -> new EnumMap<>(SystemUnderTest.class))
-                .computeIfAbsent(peer, unused -> new ArrayList<>())
+                .computeIfAbsent(system, unused -> new ArrayList<>())
                 .add(value);
     }
 
     String markdown() {
         List<String> head = new ArrayList<>(List.of("workload"));
-        peers.forEach(peer -> head.add(peer.label()));
+        peers.forEach(system -> head.add(system.label()));
         peers.stream()
                 .skip(1)
-                .forEach(peer -> head.add(peer.label() + " / " + peers.get(0).label()));
+                .forEach(system -> head.add(system.label() + " / " + peers.get(0).label()));
         List<List<String>> cells = new ArrayList<>(List.of(head));
         rows.forEach((row, values) -> cells.add(cells(row, values)));
         return MarkdownTable.of(cells);
@@ -38,7 +38,7 @@ final class SummaryTable {
     private List<String> cells(String row, Map<SystemUnderTest, List<Double>> values) {
         List<String> cells = new ArrayList<>(List.of(row));
         List<List<Double>> columns =
-                peers.stream().map(peer -> values.getOrDefault(peer, List.of())).toList();
+                peers.stream().map(system -> values.getOrDefault(system, List.of())).toList();
         columns.forEach(
                 column -> cells.add(MedianRange.shorten(MedianRange.of(column).median())));
         List<Double> base = columns.get(0);

@@ -24,18 +24,18 @@ final class Trial implements AutoCloseable {
     private static final int VALUE_BYTES = 256;
 
     private final Summary.Options options;
-    private final SystemUnderTest peer;
+    private final SystemUnderTest system;
     private final PrintStream progress;
     private final Cluster cluster;
     private final Servers servers;
     private final Map<String, Double> results = new LinkedHashMap<>();
 
-    Trial(Summary.Options options, SystemUnderTest peer, PrintStream progress) {
+    Trial(Summary.Options options, SystemUnderTest system, PrintStream progress) {
         this.options = options;
-        this.peer = peer;
+        this.system = system;
         this.progress = progress;
         long start = System.nanoTime();
-        this.cluster = peer.start(options.home());
+        this.cluster = system.start(options.home());
         results.put("start of three nodes until all know the leader, s", (System.nanoTime() - start) / 1e9);
         this.servers = new Servers(cluster.pids(), cluster.directory());
     }
@@ -51,7 +51,7 @@ final class Trial implements AutoCloseable {
     /** Puts keys one at a time, at the three nodes in turn, as etcd's own client does. */
     Measurement sequentialPuts(long count, Duration period) {
         Job job = Job.of("put@1/" + SystemUnderTest.NODES, 1, 1);
-        try (Session session = peer.open(cluster, job.connections());
+        try (Session session = system.open(cluster, job.connections());
                 Workload puts = workload(session, job, new LoadDriver(servers, progress))) {
             ThreadProfile before = profile();
             Measurement measured = SequentialLoad.run(puts, count, period, servers);
@@ -64,7 +64,7 @@ final class Trial implements AutoCloseable {
     Measurement load(String name, Duration warmUp) {
         Job job = Job.of(name, 1, SystemUnderTest.NODES);
         LoadDriver driver = new LoadDriver(servers, progress);
-        try (Session session = peer.open(cluster, job.connections());
+        try (Session session = system.open(cluster, job.connections());
                 Workload workload = workload(session, job, driver)) {
             ThreadProfile[] before = {ThreadProfile.EMPTY};
             LoadPlan plan = new LoadPlan(job.clients(), 0, warmUp, interval(), Duration.ZERO);
@@ -93,7 +93,7 @@ final class Trial implements AutoCloseable {
     }
 
     void record(String row, double value) {
-        progress.printf("bench: %s: %s: %s%n", peer.label(), row, MedianRange.shorten(value));
+        progress.printf("bench: %s: %s: %s%n", system.label(), row, MedianRange.shorten(value));
         results.put(row, value);
     }
 
@@ -114,7 +114,7 @@ final class Trial implements AutoCloseable {
         if (options.profile()) {
             progress.printf(
                     "%n%s, %s; all nodes, per operation:%n%s%n",
-                    peer.label(), workload, profile().since(before).table(operations));
+                    system.label(), workload, profile().since(before).table(operations));
         }
     }
 

@@ -18,8 +18,8 @@ final class Versions {
     /** Returns the versions by JSON field name. A version that cannot be determined is "unknown". */
     static Map<String, Object> of(Path home, List<SystemUnderTest> peers) {
         Map<String, Object> versions = new LinkedHashMap<>();
-        for (SystemUnderTest peer : peers) {
-            switch (peer) {
+        for (SystemUnderTest system : peers) {
+            switch (system) {
                 case ETCD ->
                     versions.put(
                             "etcd_version",

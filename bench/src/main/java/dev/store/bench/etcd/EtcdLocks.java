@@ -20,14 +20,14 @@ final class EtcdLocks implements Workload {
     private final Connections connections;
     private final int clients;
     private final boolean contended;
-    private final LockGrantTimer handOver;
+    private final LockGrantTimer grantTimer;
     private List<Long> leases = List.of();
 
     EtcdLocks(Connections connections, int clients, boolean contended, LatencyRecorder timings) {
         this.connections = connections;
         this.clients = clients;
         this.contended = contended;
-        this.handOver = new LockGrantTimer(timings, contended);
+        this.grantTimer = new LockGrantTimer(timings, contended);
     }
 
     @Override
@@ -47,13 +47,13 @@ final class EtcdLocks implements Workload {
                     .setName(ByteString.copyFromUtf8(contended ? "bench/one" : "bench/" + client))
                     .setLease(leases.get(client))
                     .build();
-            long askedNanos = System.nanoTime();
+            long requestedNanos = System.nanoTime();
             connections.call(
                     client,
                     LockGrpc.getLockMethod(),
                     request,
                     (LockResponse held) -> {
-                        handOver.granted(askedNanos);
+                        grantTimer.granted(requestedNanos);
                         unlock(client, held, done);
                     },
                     done);
@@ -61,7 +61,7 @@ final class EtcdLocks implements Workload {
     }
 
     private void unlock(int client, LockResponse held, Operation.Callback done) {
-        handOver.releasing();
+        grantTimer.releasing();
         connections.call(
                 client,
                 LockGrpc.getUnlockMethod(),

@@ -22,14 +22,14 @@ final class LockWorkload implements Workload {
     private final Connections connections;
     private final int clients;
     private final boolean contended;
-    private final LockGrantTimer handOver;
+    private final LockGrantTimer grantTimer;
     private final List<Long> leases = new ArrayList<>();
 
     LockWorkload(Connections connections, int clients, boolean contended, LatencyRecorder timings) {
         this.connections = connections;
         this.clients = clients;
         this.contended = contended;
-        this.handOver = new LockGrantTimer(timings, contended);
+        this.grantTimer = new LockGrantTimer(timings, contended);
     }
 
     @Override
@@ -56,7 +56,7 @@ final class LockWorkload implements Workload {
 
     private void cycle(int client, Operation.Callback done) {
         String name = contended ? "bench/one" : "bench/" + client;
-        long askedNanos = System.nanoTime();
+        long requestedNanos = System.nanoTime();
         connections.call(
                 client,
                 LocksGrpc.getLockMethod(),
@@ -67,14 +67,14 @@ final class LockWorkload implements Workload {
                         .setWaitMs(WAIT_MILLIS)
                         .build(),
                 held -> {
-                    handOver.granted(askedNanos);
+                    grantTimer.granted(requestedNanos);
                     unlock(client, name, held, done);
                 },
                 done);
     }
 
     private void unlock(int client, String name, LockResponse held, Operation.Callback done) {
-        handOver.releasing();
+        grantTimer.releasing();
         connections.call(
                 client,
                 LocksGrpc.getUnlockMethod(),

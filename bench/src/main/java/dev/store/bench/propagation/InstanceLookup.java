@@ -40,10 +40,10 @@ interface InstanceLookup {
 
     /** Uses a DNS query. */
     static InstanceLookup ofDns(DnsWorkload service) {
-        Operation asked = service.operation();
+        Operation operation = service.operation();
         return name -> {
             CompletableFuture<Boolean> found = new CompletableFuture<>();
-            asked.start(0, new Operation.Callback() {
+            operation.start(0, new Operation.Callback() {
                 @Override
                 public void succeeded() {
                     found.complete(true);

@@ -25,20 +25,20 @@ public record PropagationDelay(List<Double> millis) {
     /**
      * Registers and deregisters a service's only instance {@code times} times, and polls until each change is visible.
      */
-    static PropagationDelay of(String service, InstanceRegistrar registrar, InstanceLookup finder, int times) {
+    static PropagationDelay of(String service, InstanceRegistrar registrar, InstanceLookup lookup, int times) {
         List<Double> millis = new ArrayList<>();
         for (int i = 0; i < times; i++) {
-            millis.add(until(true, service, () -> registrar.register(service), finder));
-            millis.add(until(false, service, () -> registrar.remove(service), finder));
+            millis.add(until(true, service, () -> registrar.register(service), lookup));
+            millis.add(until(false, service, () -> registrar.remove(service), lookup));
         }
         Collections.sort(millis);
         return new PropagationDelay(millis);
     }
 
-    private static double until(boolean registered, String service, Runnable change, InstanceLookup finder) {
+    private static double until(boolean registered, String service, Runnable change, InstanceLookup lookup) {
         long begun = System.nanoTime();
         change.run();
-        while (finder.finds(service) != registered) {
+        while (lookup.finds(service) != registered) {
             Thread.onSpinWait();
         }
         return (System.nanoTime() - begun) / 1e6;

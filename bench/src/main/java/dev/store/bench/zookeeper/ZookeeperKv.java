@@ -17,19 +17,19 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** The ZooKeeper key-value operations. Each key is a znode below the root. */
 final class ZookeeperKv {
-    private final SessionPool handles;
+    private final SessionPool sessions;
     private final LoadSettings settings;
     private final DataGenerator data;
 
-    ZookeeperKv(SessionPool handles, LoadSettings settings) {
-        this.handles = handles;
+    ZookeeperKv(SessionPool sessions, LoadSettings settings) {
+        this.sessions = sessions;
         this.settings = settings;
         this.data = new DataGenerator(settings);
     }
 
     /** Returns a workload that sets the data of znodes. It first creates them if they do not exist. */
     Workload put(String name) {
-        Workload puts = Workload.of(name, (client, done) -> handles.of(client)
+        Workload puts = Workload.of(name, (client, done) -> sessions.of(client)
                 .setData(
                         nextPath(),
                         data.value().toByteArray(),
@@ -65,7 +65,7 @@ final class ZookeeperKv {
      */
     Operation get(boolean upToDate) {
         return (client, done) -> {
-            ZooKeeper handle = handles.of(client);
+            ZooKeeper handle = sessions.of(client);
             String key = nextPath();
             if (upToDate) {
                 // A session's requests are processed in order, so there is no need to wait for the sync.
@@ -88,7 +88,7 @@ final class ZookeeperKv {
                     Op.create(path(i), data.value().toByteArray(), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         }
         CompletableFuture<Boolean> created = new CompletableFuture<>();
-        handles.of((int) (first % 997))
+        sessions.of((int) (first % 997))
                 .multi(
                         creations,
                         (code, path, context, outcomes) -> {
@@ -105,7 +105,7 @@ final class ZookeeperKv {
 
     private boolean exists(String path) {
         try {
-            return handles.of(0).exists(path, false) != null;
+            return sessions.of(0).exists(path, false) != null;
         } catch (KeeperException e) {
             throw new IllegalStateException("cannot check the existence of " + path, e);
         } catch (InterruptedException e) {

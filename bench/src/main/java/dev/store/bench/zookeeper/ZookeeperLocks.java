@@ -16,16 +16,16 @@ import org.apache.zookeeper.ZooKeeper;
  * every other contender watches its predecessor.
  */
 final class ZookeeperLocks implements Workload {
-    private final SessionPool handles;
+    private final SessionPool sessions;
     private final int clients;
     private final boolean contended;
-    private final LockGrantTimer handOver;
+    private final LockGrantTimer grantTimer;
 
-    ZookeeperLocks(SessionPool handles, int clients, boolean contended, LatencyRecorder timings) {
-        this.handles = handles;
+    ZookeeperLocks(SessionPool sessions, int clients, boolean contended, LatencyRecorder timings) {
+        this.sessions = sessions;
         this.clients = clients;
         this.contended = contended;
-        this.handOver = new LockGrantTimer(timings, contended);
+        this.grantTimer = new LockGrantTimer(timings, contended);
     }
 
     @Override
@@ -37,7 +37,7 @@ final class ZookeeperLocks implements Workload {
     public void prepare() {
         for (int client = 0; client < clients; client++) {
             try {
-                handles.of(0).create(parent(client), new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                sessions.of(0).create(parent(client), new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             } catch (KeeperException.NodeExistsException e) {
                 // Another client or an earlier run created it.
             } catch (KeeperException e) {
@@ -52,7 +52,7 @@ final class ZookeeperLocks implements Workload {
     @Override
     public Operation operation() {
         return (client, done) -> {
-            Attempt attempt = new Attempt(handles.of(client), parent(client), System.nanoTime(), done);
+            Attempt attempt = new Attempt(sessions.of(client), parent(client), System.nanoTime(), done);
             attempt.enter();
         };
     }
@@ -68,13 +68,13 @@ final class ZookeeperLocks implements Workload {
     private final class Attempt {
         private final ZooKeeper handle;
         private final String parent;
-        private final long askedNanos;
+        private final long requestedNanos;
         private final Operation.Callback done;
 
-        Attempt(ZooKeeper handle, String parent, long askedNanos, Operation.Callback done) {
+        Attempt(ZooKeeper handle, String parent, long requestedNanos, Operation.Callback done) {
             this.handle = handle;
             this.parent = parent;
-            this.askedNanos = askedNanos;
+            this.requestedNanos = requestedNanos;
             this.done = done;
         }
 
@@ -115,8 +115,8 @@ final class ZookeeperLocks implements Workload {
                     .max(String::compareTo)
                     .orElse("");
             if (before.isEmpty()) {
-                handOver.granted(askedNanos);
-                handOver.releasing();
+                grantTimer.granted(requestedNanos);
+                grantTimer.releasing();
                 handle.delete(own, -1, (code, path, context) -> ResultCodes.complete(code, done), null);
                 return;
             }

@@ -22,30 +22,30 @@ public final class ZookeeperSession implements Session {
     private static final byte[] RECORD = new byte[200];
 
     private final List<String> endpoints;
-    private final SessionPool handles;
+    private final SessionPool sessions;
 
     /** Opens one session per connection, spread over the nodes. */
     public ZookeeperSession(List<String> endpoints, int connections) {
         this.endpoints = List.copyOf(endpoints);
-        this.handles = new SessionPool(endpoints, connections);
+        this.sessions = new SessionPool(endpoints, connections);
     }
 
     @Override
     public Optional<Workload> workload(Job job, LoadSettings settings, LoadDriver driver) {
-        handles.awaitConnected();
+        sessions.awaitConnected();
         String name = job.type().label();
-        ZookeeperKv keys = new ZookeeperKv(handles, settings);
+        ZookeeperKv keys = new ZookeeperKv(sessions, settings);
         return switch (job.type()) {
             case PUT, PUT_KEYS -> Optional.of(keys.put(name));
-            case PUT_SEQUENTIAL -> Optional.of(new ZookeeperKv(handles, settings.inOrder()).put(name));
+            case PUT_SEQUENTIAL -> Optional.of(new ZookeeperKv(sessions, settings.inOrder()).put(name));
             case GET, GET_AFTER_WRITES -> Optional.of(Workload.of(name, keys.get(true)));
             case GET_SERIALIZABLE, GET_SERIALIZABLE_AFTER_WRITES -> Optional.of(Workload.of(name, keys.get(false)));
-            case WATCH_CREATE -> Optional.of(Workload.of(name, new ZookeeperWatchCycles(handles)::cycle));
+            case WATCH_CREATE -> Optional.of(Workload.of(name, new ZookeeperWatchCycles(sessions)::cycle));
             // ZooKeeper's events carry no value. The watchers do not read it afterwards.
             case WATCH, WATCH_DELAY, CONFIG_PUSH -> watch(job, settings, driver);
             case LOCK, LOCK_CONTENDED ->
                 Optional.of(new ZookeeperLocks(
-                        handles, job.clients(), job.type() == WorkloadType.LOCK_CONTENDED, driver.timings()));
+                        sessions, job.clients(), job.type() == WorkloadType.LOCK_CONTENDED, driver.timings()));
             case REGISTER -> Optional.of(Workload.of(name, this::register));
             // ZooKeeper has no ordered ranges, no reads in a write transaction, and no leases other than sessions.
             case RANGE, READ_PAGES, TXN, KEEPALIVE, KEEPALIVE_STREAM, LEASE_GRANT -> Optional.empty();
@@ -61,12 +61,12 @@ public final class ZookeeperSession implements Session {
             return Optional.empty();
         }
         return Optional.of(new FanOutWorkload(
-                new ZookeeperWatches(endpoints, handles, job.clients()), settings, job.clients(), driver.timings()));
+                new ZookeeperWatches(endpoints, sessions, job.clients()), settings, job.clients(), driver.timings()));
     }
 
     /** Creates and deletes an ephemeral znode. */
     private void register(int client, Operation.Callback done) {
-        handles.of(client)
+        sessions.of(client)
                 .create(
                         "/instance-" + client,
                         RECORD,
@@ -74,7 +74,7 @@ public final class ZookeeperSession implements Session {
                         CreateMode.EPHEMERAL,
                         (code, path, context, made) -> {
                             if (ResultCodes.isOk(code)) {
-                                handles.of(client)
+                                sessions.of(client)
                                         .delete(path, -1, (last, gone, same) -> ResultCodes.complete(last, done), null);
                             } else {
                                 done.failed(ResultCodes.name(code));
@@ -85,14 +85,14 @@ public final class ZookeeperSession implements Session {
 
     @Override
     public void preload(LoadSettings settings) {
-        handles.awaitConnected();
-        new ZookeeperKv(handles, settings).preload();
+        sessions.awaitConnected();
+        new ZookeeperKv(sessions, settings).preload();
     }
 
     @Override
     public CompletableFuture<?> put(int connection, Duration timeout) {
         Outcome outcome = new Outcome(timeout);
-        handles.of(connection)
+        sessions.of(connection)
                 .create(
                         "/probe-",
                         RECORD,
@@ -107,7 +107,7 @@ public final class ZookeeperSession implements Session {
     public CompletableFuture<?> read(int connection, Duration timeout) {
         Outcome outcome = new Outcome(timeout);
         AsyncCallback.DataCallback read = (code, path, context, bytes, stat) -> ResultCodes.complete(code, outcome);
-        handles.of(connection).getData("/", false, read, null);
+        sessions.of(connection).getData("/", false, read, null);
         return outcome.future;
     }
 
@@ -119,7 +119,7 @@ public final class ZookeeperSession implements Session {
 
     @Override
     public void close() {
-        handles.close();
+        sessions.close();
     }
 
     private static final class Outcome implements Operation.Callback {

@@ -8,15 +8,15 @@ import org.apache.zookeeper.Watcher;
 final class ZookeeperWatchCycles {
     private static final Watcher NO_OP_WATCHER = event -> {};
 
-    private final SessionPool handles;
+    private final SessionPool sessions;
 
-    ZookeeperWatchCycles(SessionPool handles) {
-        this.handles = handles;
+    ZookeeperWatchCycles(SessionPool sessions) {
+        this.sessions = sessions;
     }
 
     void cycle(int client, Operation.Callback done) {
         String path = "/cycle-" + client;
-        handles.of(client)
+        sessions.of(client)
                 .addWatch(
                         path,
                         NO_OP_WATCHER,
@@ -32,7 +32,7 @@ final class ZookeeperWatchCycles {
     }
 
     private void remove(int client, String path, Operation.Callback done) {
-        handles.of(client)
+        sessions.of(client)
                 .removeWatches(
                         path,
                         NO_OP_WATCHER,

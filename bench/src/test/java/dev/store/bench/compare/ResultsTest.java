@@ -94,7 +94,7 @@ class ResultsTest {
         add(block, SystemUnderTest.STORE_ETCD, store);
     }
 
-    private void add(int block, SystemUnderTest peer, double perSecond) {
-        results.add(new Sample(block, peer, PUT, Phase.FULL, Map.of(Metric.PER_SECOND, perSecond)));
+    private void add(int block, SystemUnderTest system, double perSecond) {
+        results.add(new Sample(block, system, PUT, Phase.FULL, Map.of(Metric.PER_SECOND, perSecond)));
     }
 }

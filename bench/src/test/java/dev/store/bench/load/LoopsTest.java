@@ -68,9 +68,9 @@ class LoopsTest {
         loop.start();
 
         assertThat(starts.await(10, TimeUnit.SECONDS)).isTrue();
-        LatencyRecorder.Interval stretch = timings.nextInterval();
-        assertThat(stretch.errors()).containsExactly(java.util.Map.entry("NO_LEADER", 2L));
-        assertThat(stretch.operations().getTotalCount()).isZero();
+        LatencyRecorder.Interval interval = timings.nextInterval();
+        assertThat(interval.errors()).containsExactly(java.util.Map.entry("NO_LEADER", 2L));
+        assertThat(interval.operations().getTotalCount()).isZero();
         assertThat(timings.nextInterval().errors()).isEmpty();
     }
 

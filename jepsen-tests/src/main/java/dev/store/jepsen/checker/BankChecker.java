@@ -38,9 +38,9 @@ public final class BankChecker {
             if (call.outcome() == OpType.OK) {
                 balances(call, byRevision, problems);
             } else if (String.valueOf(call.fields().get("error")).startsWith("COMPACTED")
-                    && call.argument() instanceof Long asked
-                    && asked >= compacting
-                    && noneCompacts(calls, call, asked)) {
+                    && call.argument() instanceof Long requestedRevision
+                    && requestedRevision >= compacting
+                    && noneCompacts(calls, call, requestedRevision)) {
                 problems.add("a read failed as compacted, although its revision had not been compacted: " + call);
             }
         }
@@ -64,11 +64,11 @@ public final class BankChecker {
         }
     }
 
-    private static boolean noneCompacts(List<Operation> calls, Operation read, long asked) {
+    private static boolean noneCompacts(List<Operation> calls, Operation read, long requestedRevision) {
         return calls.stream()
                 .noneMatch(call -> call.f().equals("compact")
                         && call.begin().index() < read.endIndex()
                         && call.argument() instanceof Long revision
-                        && revision > asked);
+                        && revision > requestedRevision);
     }
 }

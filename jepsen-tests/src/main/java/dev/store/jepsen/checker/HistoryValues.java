@@ -11,14 +11,14 @@ public final class HistoryValues {
     /** Encodes each message as a list that starts with its type. */
     public static List<Object> write(List<WatchMessage> sightings) {
         List<Object> all = new ArrayList<>();
-        for (WatchMessage sighting : sightings) {
-            if (sighting instanceof WatchMessage.Created began) {
+        for (WatchMessage message : sightings) {
+            if (message instanceof WatchMessage.Created began) {
                 all.add(List.of("began", began.startRevision()));
-            } else if (sighting instanceof WatchMessage.Events events) {
+            } else if (message instanceof WatchMessage.Events events) {
                 all.add(List.of("events", events.fragment(), writeChanges(events.changes())));
-            } else if (sighting instanceof WatchMessage.Progress progress) {
+            } else if (message instanceof WatchMessage.Progress progress) {
                 all.add(List.of("progress", progress.revision()));
-            } else if (sighting instanceof WatchMessage.Compacted compacted) {
+            } else if (message instanceof WatchMessage.Compacted compacted) {
                 all.add(List.of("compacted", compacted.compactRevision()));
             }
         }

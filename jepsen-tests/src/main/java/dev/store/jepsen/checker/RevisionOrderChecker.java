@@ -25,13 +25,13 @@ public final class RevisionOrderChecker {
     /** Checks operations against the timeline of their keys. */
     public Verdict check(List<Operation> calls, Timeline timeline) {
         List<String> problems = new ArrayList<>();
-        responses(calls, timeline, problems);
+        checkResponses(calls, timeline, problems);
         origins(calls, timeline, problems);
         realTime(calls, timeline, problems);
         return Verdict.of(NAME, problems);
     }
 
-    private static void responses(List<Operation> calls, Timeline timeline, List<String> problems) {
+    private static void checkResponses(List<Operation> calls, Timeline timeline, List<String> problems) {
         for (Operation call : calls) {
             long revision = call.number("revision");
             boolean mismatch = RegisterModel.MISMATCH.equals(call.fields().get("error"));

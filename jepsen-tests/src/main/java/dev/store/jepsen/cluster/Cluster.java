@@ -32,15 +32,15 @@ public final class Cluster implements AutoCloseable {
 
     private final Distribution distribution;
     private final Path directory;
-    private final ClusterSpec layout;
+    private final ClusterSpec spec;
     private final Network network;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private @Nullable Path shim;
 
-    private Cluster(Distribution distribution, Path directory, ClusterSpec layout, Network network) {
+    private Cluster(Distribution distribution, Path directory, ClusterSpec spec, Network network) {
         this.distribution = distribution;
         this.directory = directory;
-        this.layout = layout;
+        this.spec = spec;
         this.network = network;
     }
 
@@ -50,7 +50,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Creates the nodes of a layout without starting them. */
-    public static Cluster create(ClusterSpec layout) {
+    public static Cluster create(ClusterSpec spec) {
         Path directory;
         try {
             directory = Files.createTempDirectory(
@@ -58,11 +58,11 @@ public final class Cluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a temporary directory", e);
         }
-        Network network = layout.namespaces() ? NamespaceNetwork.create() : new LoopbackNetwork();
-        Cluster cluster = new Cluster(Distribution.find(), directory, layout, network);
+        Network network = spec.namespaces() ? NamespaceNetwork.create() : new LoopbackNetwork();
+        Cluster cluster = new Cluster(Distribution.find(), directory, spec, network);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "jepsen-cluster-cleanup"));
         try {
-            IntStream.rangeClosed(1, layout.nodes()).forEach(i -> cluster.newNode("n" + i));
+            IntStream.rangeClosed(1, spec.nodes()).forEach(i -> cluster.newNode("n" + i));
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
@@ -90,8 +90,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Creates and starts a cluster, and waits until it has a leader and all nodes have caught up. */
-    public static Cluster start(ClusterSpec layout) {
-        Cluster cluster = create(layout);
+    public static Cluster start(ClusterSpec spec) {
+        Cluster cluster = create(spec);
         try {
             cluster.nodes().forEach(Node::start);
             Await.value(Await.TIMEOUT, "a leader of " + cluster, () -> {
@@ -144,8 +144,8 @@ public final class Cluster implements AutoCloseable {
 
     /** The {@code store} command, configured for this cluster. Its output is saved in the given directory. */
     public StoreCommand command(Path where) {
-        TlsConfig encryption = TlsConfig.of(nodes().get(0));
-        return new StoreCommand(Distribution.find(), where, TlsConfig.environment(encryption, endpoints()));
+        TlsConfig tls = TlsConfig.of(nodes().get(0));
+        return new StoreCommand(Distribution.find(), where, TlsConfig.environment(tls, endpoints()));
     }
 
     /** Creates a node that will join the cluster. It is not started and is not a member yet. */
@@ -165,8 +165,8 @@ public final class Cluster implements AutoCloseable {
     /** Gives stopped nodes new addresses, and writes these into the settings of all nodes for their next start. */
     public void readdress(List<Node> stopped) {
         for (Node node : stopped) {
-            NodeAddress place = network.move(node.name());
-            node.moveTo(place, node.devices().moved(network.harnessHost(), place));
+            NodeAddress address = network.move(node.name());
+            node.moveTo(address, node.devices().moved(network.harnessHost(), address));
         }
         List<Node> members = nodes.values().stream()
                 .filter(node -> node.isRunning() || stopped.contains(node))
@@ -179,13 +179,13 @@ public final class Cluster implements AutoCloseable {
      * booted a second time. The clones are not started and do not belong to this cluster.
      */
     public ClonedNodes copy(List<Node> stopped) {
-        ClonedNodes copies = new ClonedNodes(network, directory.resolve("copies"));
+        ClonedNodes clones = new ClonedNodes(network, directory.resolve("copies"));
         try {
-            stopped.forEach(copies::add);
-            configureMembers(copies.nodes(), copies.nodes());
-            return copies;
+            stopped.forEach(clones::add);
+            configureMembers(clones.nodes(), clones.nodes());
+            return clones;
         } catch (RuntimeException e) {
-            copies.close();
+            clones.close();
             throw e;
         }
     }
@@ -233,9 +233,9 @@ public final class Cluster implements AutoCloseable {
         addLearner(leader(), node);
     }
 
-    /** Asks the member {@code asked} to add a started node as a learner. */
-    public void addLearner(Node asked, Node node) {
-        asked.client()
+    /** Asks the member {@code viaNode} to add a started node as a learner. */
+    public void addLearner(Node viaNode, Node node) {
+        viaNode.client()
                 .cluster(CALL_TIMEOUT)
                 .addLearner(AddLearnerRequest.newBuilder()
                         .setName(node.name())
@@ -283,10 +283,10 @@ public final class Cluster implements AutoCloseable {
             throw new HarnessException("node " + name + " already exists");
         }
         Path home = directory.resolve(name);
-        NodeAddress place = network.place(name);
-        Node node = new Node(distribution, name, home, layout.settings(), place, devices(home, place));
-        if (layout.state() != null) {
-            layout.state().copyTo(node);
+        NodeAddress address = network.place(name);
+        Node node = new Node(distribution, name, home, spec.settings(), address, devices(home, address));
+        if (spec.state() != null) {
+            spec.state().copyTo(node);
         }
         nodes.put(name, node);
         return node;
@@ -294,25 +294,25 @@ public final class Cluster implements AutoCloseable {
 
     private int diskMib() {
         // Room for extra copies of the state: an incoming snapshot is stored next to the data that it replaces.
-        return layout.state() == null ? DISK_MIB : DISK_MIB + 3 * layout.state().mib();
+        return spec.state() == null ? DISK_MIB : DISK_MIB + 3 * spec.state().mib();
     }
 
-    private FaultDevices devices(Path home, NodeAddress place) {
+    private FaultDevices devices(Path home, NodeAddress address) {
         try {
             Files.createDirectories(home);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create " + home, e);
         }
-        if (layout.shims() && shim == null) {
+        if (spec.shims() && shim == null) {
             shim = Shim.build(directory);
         }
         return new FaultDevices(
-                layout.disks() ? SimulatedDisk.create(home, home.resolve("disk"), diskMib()) : null,
+                spec.disks() ? SimulatedDisk.create(home, home.resolve("disk"), diskMib()) : null,
                 shim == null ? null : Shim.create(shim, home.resolve("shim.control")),
-                layout.proxies() ? FaultProxy.open(network.harnessHost(), place.host(), place.raftPort()) : null,
-                layout.proxies() ? FaultProxy.open(network.harnessHost(), place.host(), place.clientPort()) : null,
-                layout.patches(),
-                layout.state() != null);
+                spec.proxies() ? FaultProxy.open(network.harnessHost(), address.host(), address.raftPort()) : null,
+                spec.proxies() ? FaultProxy.open(network.harnessHost(), address.host(), address.clientPort()) : null,
+                spec.patches(),
+                spec.state() != null);
     }
 
     private Optional<Node> agreedLeader() {

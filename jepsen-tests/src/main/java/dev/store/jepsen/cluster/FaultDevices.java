@@ -28,13 +28,13 @@ record FaultDevices(
     }
 
     /** Returns a copy for a node that has moved. Existing proxies are replaced by proxies to the new address. */
-    FaultDevices moved(String harnessHost, NodeAddress place) {
+    FaultDevices moved(String harnessHost, NodeAddress address) {
         closeProxies();
         return new FaultDevices(
                 disk,
                 shim,
-                raftProxy == null ? null : FaultProxy.open(harnessHost, place.host(), place.raftPort()),
-                clientProxy == null ? null : FaultProxy.open(harnessHost, place.host(), place.clientPort()),
+                raftProxy == null ? null : FaultProxy.open(harnessHost, address.host(), address.raftPort()),
+                clientProxy == null ? null : FaultProxy.open(harnessHost, address.host(), address.clientPort()),
                 patches,
                 productMemory);
     }

@@ -22,7 +22,7 @@ public final class Node implements AutoCloseable {
     private final Distribution distribution;
     private final String name;
     private final Path directory;
-    private volatile NodeAddress place;
+    private volatile NodeAddress address;
     private volatile FaultDevices devices;
     private volatile Path data;
     private final Map<String, String> settings;
@@ -36,12 +36,12 @@ public final class Node implements AutoCloseable {
             String name,
             Path directory,
             Map<String, String> settings,
-            NodeAddress place,
+            NodeAddress address,
             FaultDevices devices) {
         this.distribution = distribution;
         this.name = name;
         this.directory = directory;
-        this.place = place;
+        this.address = address;
         this.devices = devices;
         this.settings = new TreeMap<>(settings);
         // Turn off the HTTP and DNS ports, whose defaults could collide with another node's ports.
@@ -64,7 +64,7 @@ public final class Node implements AutoCloseable {
 
     /** Changes the node's address from its next start on. The node keeps its data. */
     void moveTo(NodeAddress other, FaultDevices moved) {
-        place = other;
+        address = other;
         devices = moved;
         setAddresses();
     }
@@ -109,11 +109,11 @@ public final class Node implements AutoCloseable {
 
     /** The client port, as host:port. */
     public String clientEndpoint() {
-        return place.host() + ":" + place.clientPort();
+        return address.host() + ":" + address.clientPort();
     }
 
     InetSocketAddress clientAddress() {
-        NodeAddress now = place;
+        NodeAddress now = address;
         return new InetSocketAddress(now.host(), now.clientPort());
     }
 
@@ -123,7 +123,7 @@ public final class Node implements AutoCloseable {
 
     /** The Raft port, as host:port. */
     public String raftEndpoint() {
-        return place.host() + ":" + place.raftPort();
+        return address.host() + ":" + address.raftPort();
     }
 
     /** The host:port at which other members reach the client port. This is the proxy, if there is one. */
@@ -230,7 +230,7 @@ public final class Node implements AutoCloseable {
         command.add(1, "-Djava.io.tmpdir=" + temporary());
         command.addAll(
                 List.of("server", "--config", directory.resolve("store.yaml").toString()));
-        command.addAll(0, place.launch());
+        command.addAll(0, address.launch());
         Map<String, String> environment = new TreeMap<>(Map.of("MALLOC_ARENA_MAX", "2", "ROCKSDB_MUSL_LIBC", "false"));
         if (devices.shim() != null) {
             environment.putAll(devices.shim().environment());

@@ -52,18 +52,18 @@ public final class NodeClient implements AutoCloseable {
     /**
      * Connects to the node at this endpoint.
      *
-     * @param encryption how to verify the node's certificate, or null for plaintext
+     * @param tls how to verify the node's certificate, or null for plaintext
      */
-    NodeClient(String endpoint, @Nullable TlsConfig encryption) {
+    NodeClient(String endpoint, @Nullable TlsConfig tls) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(LOOPS)
                 .channelType(NioSocketChannel.class)
                 .executor(CALLBACKS)
                 .maxInboundMessageSize(MESSAGE_BYTES)
                 .disableRetry();
-        channel = (encryption == null
+        channel = (tls == null
                         ? builder.usePlaintext()
-                        : builder.sslContext(trusting(encryption.caBundle())).overrideAuthority(TlsConfig.SERVER_NAME))
+                        : builder.sslContext(trusting(tls.caBundle())).overrideAuthority(TlsConfig.SERVER_NAME))
                 .build();
     }
 

@@ -61,7 +61,7 @@ public record PreparedState(Path directory) {
         Node.deleteTree(state.directory);
         out.println("preparing " + keys + " keys with " + stateBytes + " bytes for this and later runs in "
                 + state.directory);
-        ClusterSpec layout = new ClusterSpec(
+        ClusterSpec spec = new ClusterSpec(
                 nodes,
                 Map.of("history.keep-time", "0s"),
                 false,
@@ -70,7 +70,7 @@ public record PreparedState(Path directory) {
                 false,
                 List.of(),
                 new PreparedState(state.directory.resolve("nothing")));
-        try (Cluster cluster = Cluster.start(layout)) {
+        try (Cluster cluster = Cluster.start(spec)) {
             fill(cluster, keys, (int) (stateBytes / keys));
             cluster.awaitReady(Await.TIMEOUT);
             for (Node node : cluster.nodes()) {

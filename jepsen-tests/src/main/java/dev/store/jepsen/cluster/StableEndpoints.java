@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StableEndpoints implements AutoCloseable {
     private final List<FaultProxy> links;
-    private final @Nullable TlsConfig encryption;
+    private final @Nullable TlsConfig tls;
 
     /** Opens one proxy for each of these nodes. */
     public StableEndpoints(List<Node> nodes) {
         this.links = nodes.stream()
                 .map(node -> FaultProxy.open("127.0.0.1", node::clientAddress))
                 .toList();
-        this.encryption = TlsConfig.of(nodes.get(0));
+        this.tls = TlsConfig.of(nodes.get(0));
     }
 
     /** A client builder with all the endpoints, and with TLS if the nodes use it. */
     public StoreClientBuilder client() {
-        return TlsConfig.apply(encryption, StoreClient.builder().endpoints(endpoints()));
+        return TlsConfig.apply(tls, StoreClient.builder().endpoints(endpoints()));
     }
 
     /** The endpoints in the format of {@code STORE_ENDPOINTS}. */

@@ -60,19 +60,19 @@ public record TlsConfig(Path caBundle) {
     }
 
     /** The environment variables that configure the {@code store} command with these endpoints and TLS settings. */
-    static Map<String, String> environment(@Nullable TlsConfig encryption, String endpoints) {
+    static Map<String, String> environment(@Nullable TlsConfig tls, String endpoints) {
         Map<String, String> environment = new TreeMap<>(Map.of("STORE_ENDPOINTS", endpoints));
-        if (encryption != null) {
-            environment.put("STORE_CA", encryption.caBundle.toString());
+        if (tls != null) {
+            environment.put("STORE_CA", tls.caBundle.toString());
             environment.put("STORE_SERVER_NAME", SERVER_NAME);
         }
         return environment;
     }
 
     /** Configures a Java client with these TLS settings. */
-    static StoreClientBuilder apply(@Nullable TlsConfig encryption, StoreClientBuilder builder) {
-        return encryption == null
+    static StoreClientBuilder apply(@Nullable TlsConfig tls, StoreClientBuilder builder) {
+        return tls == null
                 ? builder
-                : builder.authorities(encryption.caBundle).serverName(SERVER_NAME);
+                : builder.authorities(tls.caBundle).serverName(SERVER_NAME);
     }
 }

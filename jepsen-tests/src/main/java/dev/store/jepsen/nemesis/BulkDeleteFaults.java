@@ -42,13 +42,13 @@ final class BulkDeleteFaults {
     private BulkDeleteFaults() {}
 
     /** Deletes the whole prepared state. If there is none, or it was already deleted, writes keys to delete first. */
-    static String delete(FaultContext scene) {
+    static String delete(FaultContext context) {
         String prefix = PreparedState.PREFIX;
-        if (count(scene, prefix) == 0) {
+        if (count(context, prefix) == 0) {
             prefix = PREFIX;
-            put(scene, KEYS, 0);
+            put(context, KEYS, 0);
         }
-        long before = count(scene, prefix);
+        long before = count(context, prefix);
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(selector(prefix)))
                 .build();
@@ -56,7 +56,7 @@ final class BulkDeleteFaults {
                 FaultContext.RECOVERY_TIMEOUT, "a response to the deletion of " + before + " entries", () -> {
                     try {
                         return Optional.of("deleted: "
-                                + client(scene)
+                                + client(context)
                                         .kv(CALL)
                                         .delete(request)
                                         .getResult()
@@ -68,7 +68,7 @@ final class BulkDeleteFaults {
                                 : Optional.of("rejected: " + code);
                     }
                 });
-        long after = count(scene, prefix);
+        long after = count(context, prefix);
         if (after != 0 && after != before) {
             throw new HarnessException(
                     "a deletion of " + before + " entries was " + response + ", and " + after + " remain");
@@ -76,28 +76,28 @@ final class BulkDeleteFaults {
         return "a deletion of " + before + " entries was " + response;
     }
 
-    static String expire(FaultContext scene) {
+    static String expire(FaultContext context) {
         long lease = Await.value(
                 FaultContext.RECOVERY_TIMEOUT,
                 "a lease",
-                () -> Optional.of(client(scene)
+                () -> Optional.of(client(context)
                         .lease(CALL)
                         .grant(LeaseGrantRequest.newBuilder().setTtlMs(LEASE_MS).build())
                         .getLeaseId()));
         // Keep the lease alive: when other workloads are running, the puts take longer than its TTL.
-        try (StableEndpoints fronts = new StableEndpoints(scene.cluster().nodes());
-                StoreClient owner = fronts.client().build()) {
+        try (StableEndpoints endpoints = new StableEndpoints(context.cluster().nodes());
+                StoreClient owner = endpoints.client().build()) {
             var unused = owner.leases().keepAlive(lease);
-            put(scene, Limits.LEASE_KEYS, lease);
+            put(context, Limits.LEASE_KEYS, lease);
         }
         Await.until(
                 FaultContext.RECOVERY_TIMEOUT,
                 "the expiry of a lease with the maximum number of keys",
-                () -> count(scene, PREFIX) == 0);
+                () -> count(context, PREFIX) == 0);
         return Limits.LEASE_KEYS + " entries expired with their lease";
     }
 
-    private static void put(FaultContext scene, int keys, long lease) {
+    private static void put(FaultContext context, int keys, long lease) {
         for (int from = 0; from < keys; from += PUTS_PER_REQUEST) {
             Txn.Builder txn = Txn.newBuilder();
             for (int i = from; i < from + PUTS_PER_REQUEST; i++) {
@@ -113,20 +113,20 @@ final class BulkDeleteFaults {
                 Await.until(
                         FaultContext.RECOVERY_TIMEOUT,
                         "the write of the entries from " + from,
-                        () -> client(scene).kv(CALL).txn(request).isInitialized());
+                        () -> client(context).kv(CALL).txn(request).isInitialized());
             } catch (HarnessException e) {
                 throw new IneffectiveFaultException("cannot write enough entries for the fault: " + e.getMessage());
             }
         }
     }
 
-    private static long count(FaultContext scene, String prefix) {
+    private static long count(FaultContext context, String prefix) {
         Range range =
                 Range.newBuilder().setKeys(selector(prefix)).setCountOnly(true).build();
         return Await.value(
                 FaultContext.RECOVERY_TIMEOUT,
                 "a count of " + prefix,
-                () -> Optional.of(client(scene)
+                () -> Optional.of(client(context)
                         .kv(CALL)
                         .range(RangeRequest.newBuilder().setRange(range).build())
                         .getResult()
@@ -139,7 +139,7 @@ final class BulkDeleteFaults {
                 .build();
     }
 
-    private static NodeClient client(FaultContext scene) {
-        return scene.anyNode().client();
+    private static NodeClient client(FaultContext context) {
+        return context.anyNode().client();
     }
 }

@@ -47,27 +47,27 @@ final class ClientFaults {
 
     private ClientFaults() {}
 
-    static String kill(FaultContext scene) {
-        String lock = "client/" + scene.random().nextInt(1_000_000);
+    static String kill(FaultContext context) {
+        String lock = "client/" + context.random().nextInt(1_000_000);
         try (ClientProcess owner = ClientProcess.start(
-                        scene.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", TIMEOUT);
+                        context.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", TIMEOUT);
                 ClientProcess watcher = ClientProcess.start(
-                        scene.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", TIMEOUT)) {
-            owner.await(FaultContext.RECOVERY_TIMEOUT, lock + " to be held", () -> holder(scene, lock)
+                        context.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", TIMEOUT)) {
+            owner.await(FaultContext.RECOVERY_TIMEOUT, lock + " to be held", () -> holder(context, lock)
                     .isPresent());
             watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
             LockHolder held =
-                    Await.value(FaultContext.RECOVERY_TIMEOUT, "the owner of " + lock, () -> holder(scene, lock));
+                    Await.value(FaultContext.RECOVERY_TIMEOUT, "the owner of " + lock, () -> holder(context, lock));
 
-            TimeLeft left = timeLeft(scene, held);
+            TimeLeft left = timeLeft(context, held);
             owner.kill();
             watcher.kill();
 
             LockResponse next = Await.value(
                     FaultContext.RECOVERY_TIMEOUT,
                     lock + " to be granted to another owner",
-                    () -> lockNext(scene, lock));
-            Duration after = Duration.ofNanos(System.nanoTime() - left.askedNanos());
+                    () -> lockNext(context, lock));
+            Duration after = Duration.ofNanos(System.nanoTime() - left.requestedNanos());
             if (after.compareTo(left.time()) < 0) {
                 throw new HarnessException(lock + " was granted to another owner after " + after.toMillis()
                         + " ms, although the lease of its dead owner " + held + " had "
@@ -77,28 +77,28 @@ final class ClientFaults {
                 throw new HarnessException(lock + ": token " + next.getToken()
                         + " is not greater than the previous token " + held.getToken());
             }
-            unlock(scene, lock, next);
+            unlock(context, lock, next);
             return owner + " and " + watcher + " were killed; the lock, whose lease had "
                     + left.time().toMillis()
                     + " ms left, was granted to another owner after " + after.toMillis() + " ms";
         }
     }
 
-    static String stall(FaultContext scene) {
+    static String stall(FaultContext context) {
         try (ClientProcess watcher =
-                ClientProcess.start(scene.cluster(), "watch", KEY, "-o", "json", "--timeout", TIMEOUT)) {
+                ClientProcess.start(context.cluster(), "watch", KEY, "-o", "json", "--timeout", TIMEOUT)) {
             watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
             List<Long> written = new ArrayList<>();
-            written.add(put(scene));
+            written.add(put(context));
             watcher.await(FaultContext.RECOVERY_TIMEOUT, "revision " + written.get(0), () -> !receivedRevisions(watcher)
                     .isEmpty());
 
             watcher.pause();
             int before = receivedRevisions(watcher).size();
             for (int i = 0; i < UNREAD; i++) {
-                written.add(put(scene));
+                written.add(put(context));
             }
-            scene.sleepBetween(0, 2_000);
+            context.sleepBetween(0, 2_000);
             if (receivedRevisions(watcher).size() != before) {
                 throw new IneffectiveFaultException(watcher + " printed output while paused: the fault had no effect");
             }
@@ -116,18 +116,18 @@ final class ClientFaults {
     }
 
     /** A lower bound on a lease's remaining time, counted from just before the request for it was sent. */
-    private record TimeLeft(long askedNanos, Duration time) {}
+    private record TimeLeft(long requestedNanos, Duration time) {}
 
-    private static TimeLeft timeLeft(FaultContext scene, LockHolder held) {
+    private static TimeLeft timeLeft(FaultContext context, LockHolder held) {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setLeaseId(held.getLeaseId())
                 .build();
         return Await.value(FaultContext.RECOVERY_TIMEOUT, "the remaining TTL of " + held, () -> {
-            long asked = System.nanoTime();
+            long requestedAt = System.nanoTime();
             try {
                 long ms =
-                        scene.anyNode().client().lease(CALL).timeToLive(request).getRemainingMs();
-                return Optional.of(new TimeLeft(asked, Duration.ofMillis(ms)));
+                        context.anyNode().client().lease(CALL).timeToLive(request).getRemainingMs();
+                return Optional.of(new TimeLeft(requestedAt, Duration.ofMillis(ms)));
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
                     throw new IneffectiveFaultException(held + " lost its lease before it was killed");
@@ -141,14 +141,14 @@ final class ClientFaults {
         return WatchOutput.revisions(watcher.lines());
     }
 
-    private static long put(FaultContext scene) {
+    private static long put(FaultContext context) {
         PutRequest request = PutRequest.newBuilder()
                 .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(KEY)).setValue(VALUE))
                 .build();
         return Await.value(
                 FaultContext.RECOVERY_TIMEOUT,
                 "a put of " + KEY,
-                () -> Optional.of(scene.anyNode()
+                () -> Optional.of(context.anyNode()
                         .client()
                         .kv(CALL)
                         .put(request)
@@ -156,16 +156,16 @@ final class ClientFaults {
                         .getRevision()));
     }
 
-    private static Optional<LockHolder> holder(FaultContext scene, String lock) {
-        return locks(scene, CALL)
+    private static Optional<LockHolder> holder(FaultContext context, String lock) {
+        return locks(context, CALL)
                 .describeLock(DescribeLockRequest.newBuilder().setName(lock).build())
                 .getHoldersList()
                 .stream()
                 .findFirst();
     }
 
-    private static Optional<LockResponse> lockNext(FaultContext scene, String lock) {
-        return Optional.of(locks(scene, NEXT_OWNER_WAIT.plus(CALL))
+    private static Optional<LockResponse> lockNext(FaultContext context, String lock) {
+        return Optional.of(locks(context, NEXT_OWNER_WAIT.plus(CALL))
                 .lock(LockRequest.newBuilder()
                         .setName(lock)
                         .setOwner(NEXT)
@@ -175,20 +175,20 @@ final class ClientFaults {
                         .build()));
     }
 
-    private static void unlock(FaultContext scene, String lock, LockResponse held) {
+    private static void unlock(FaultContext context, String lock, LockResponse held) {
         UnlockRequest request = UnlockRequest.newBuilder()
                 .setName(lock)
                 .setOwner(NEXT)
                 .setLeaseId(held.getLeaseId())
                 .setToken(held.getToken())
                 .build();
-        Await.until(FaultContext.RECOVERY_TIMEOUT, "a response to the unlock of " + lock, () -> locks(scene, CALL)
+        Await.until(FaultContext.RECOVERY_TIMEOUT, "a response to the unlock of " + lock, () -> locks(context, CALL)
                 .unlock(request)
                 .isInitialized());
     }
 
-    private static LocksGrpc.LocksBlockingStub locks(FaultContext scene, Duration deadline) {
-        return LocksGrpc.newBlockingStub(scene.anyNode().client().channel())
+    private static LocksGrpc.LocksBlockingStub locks(FaultContext context, Duration deadline) {
+        return LocksGrpc.newBlockingStub(context.anyNode().client().channel())
                 .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

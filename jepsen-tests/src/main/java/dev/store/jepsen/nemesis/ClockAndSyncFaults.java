@@ -14,25 +14,25 @@ final class ClockAndSyncFaults {
 
     private ClockAndSyncFaults() {}
 
-    static String jump(FaultContext scene) {
-        List<Node> nodes = scene.cluster().live();
+    static String jump(FaultContext context) {
+        List<Node> nodes = context.cluster().live();
         StringBuilder how = new StringBuilder("shifted clock reads, with offsets");
         for (Node node : nodes) {
-            int seconds = scene.random().nextInt(2 * HOUR_SECONDS + 1) - HOUR_SECONDS;
+            int seconds = context.random().nextInt(2 * HOUR_SECONDS + 1) - HOUR_SECONDS;
             // Avoid an offset of zero, so that the fault affects every node.
             int off = seconds == 0 ? HOUR_SECONDS : seconds;
             how.append(' ').append(node.name()).append(':').append(off).append('s');
             node.shim().shiftClock(Duration.ofSeconds(off));
         }
-        return waitAndHeal(scene, nodes, Shim::shifted, how.toString());
+        return waitAndHeal(context, nodes, Shim::shifted, how.toString());
     }
 
-    static String strobe(FaultContext scene) {
-        Node leader = scene.cluster().leader();
-        Duration by = Duration.ofSeconds(scene.random().nextBoolean() ? HOUR_SECONDS : -HOUR_SECONDS);
+    static String strobe(FaultContext context) {
+        Node leader = context.cluster().leader();
+        Duration by = Duration.ofSeconds(context.random().nextBoolean() ? HOUR_SECONDS : -HOUR_SECONDS);
         long before = leader.shim().shifted();
         leader.shim().strobeClock(by, Duration.ofMillis(500));
-        scene.sleepBetween(3_000, 5_000);
+        context.sleepBetween(3_000, 5_000);
         leader.shim().heal();
         return requireEffect(
                 before, leader.shim().shifted(), "shifted clock reads, " + by + " off every other half second");
@@ -42,16 +42,16 @@ final class ClockAndSyncFaults {
      * Starts a node with a wrong date, as after a dead clock battery, makes it the leader, and restarts it with the
      * correct date.
      */
-    static String startWrong(FaultContext scene) {
-        Node victim = scene.anyNode();
-        Duration by = Duration.ofDays(scene.random().nextBoolean() ? 30 : -30);
+    static String startWrong(FaultContext context) {
+        Node victim = context.anyNode();
+        Duration by = Duration.ofDays(context.random().nextBoolean() ? 30 : -30);
         long before = victim.shim().shifted();
         victim.kill();
         victim.shim().shiftClock(by);
         victim.start();
-        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
-        MembershipFaults.lead(scene, victim);
-        scene.sleepBetween(500, 1_500);
+        context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        MembershipFaults.lead(context, victim);
+        context.sleepBetween(500, 1_500);
         victim.kill();
         victim.shim().heal();
         victim.start();
@@ -61,14 +61,14 @@ final class ClockAndSyncFaults {
                 "shifted clock reads by " + victim.name() + ", started " + by + " off");
     }
 
-    static String slowSyncs(FaultContext scene) {
-        List<Node> victims = scene.random().nextBoolean()
-                ? List.of(scene.cluster().leader())
-                : scene.cluster().live();
-        Duration by = Duration.ofMillis(50 + scene.random().nextInt(750));
+    static String slowSyncs(FaultContext context) {
+        List<Node> victims = context.random().nextBoolean()
+                ? List.of(context.cluster().leader())
+                : context.cluster().live();
+        Duration by = Duration.ofMillis(50 + context.random().nextInt(750));
         long before = sum(victims, Shim::delayed);
         victims.forEach(node -> node.shim().slowSyncs(by));
-        scene.sleepBetween(3_000, 6_000);
+        context.sleepBetween(3_000, 6_000);
         victims.forEach(node -> node.shim().heal());
         return requireEffect(
                 before,
@@ -79,8 +79,8 @@ final class ClockAndSyncFaults {
     /**
      * A node must exit after a failed sync: its unsynced data may never reach the disk, even if the next sync succeeds.
      */
-    static String failSync(FaultContext scene) {
-        Node victim = scene.anyNode();
+    static String failSync(FaultContext context) {
+        Node victim = context.anyNode();
         long before = victim.shim().failed();
         victim.shim().failSyncs(1);
         try {
@@ -98,9 +98,9 @@ final class ClockAndSyncFaults {
         }
     }
 
-    private static String waitAndHeal(FaultContext scene, List<Node> nodes, ToLongFunction<Shim> count, String what) {
+    private static String waitAndHeal(FaultContext context, List<Node> nodes, ToLongFunction<Shim> count, String what) {
         long before = sum(nodes, count);
-        scene.sleepBetween(3_000, 6_000);
+        context.sleepBetween(3_000, 6_000);
         nodes.forEach(node -> node.shim().heal());
         return requireEffect(before, sum(nodes, count), what);
     }

@@ -26,31 +26,31 @@ final class CloneFaults {
 
     private CloneFaults() {}
 
-    static String one(FaultContext scene) {
-        return copy(scene, List.of(scene.anyNode()));
+    static String one(FaultContext context) {
+        return copy(context, List.of(context.anyNode()));
     }
 
-    static String all(FaultContext scene) {
-        return copy(scene, scene.cluster().live());
+    static String all(FaultContext context) {
+        return copy(context, context.cluster().live());
     }
 
-    private static String copy(FaultContext scene, List<Node> originals) {
+    private static String copy(FaultContext context, List<Node> originals) {
         originals.forEach(Node::kill);
-        try (ClonedNodes copies = scene.cluster().copy(originals)) {
+        try (ClonedNodes clones = context.cluster().copy(originals)) {
             originals.forEach(Node::start);
-            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
-            copies.nodes().forEach(Node::start);
+            context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+            clones.nodes().forEach(Node::start);
             List<String> seen = new ArrayList<>();
-            for (Node copy : copies.nodes()) {
-                seen.add(write(scene, copy));
+            for (Node copy : clones.nodes()) {
+                seen.add(write(context, copy));
             }
-            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+            context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
             return "copies started next to their originals: " + String.join("; ", seen);
         }
     }
 
-    private static String write(FaultContext scene, Node copy) {
-        ByteString key = ByteString.copyFromUtf8("copy/" + scene.random().nextLong());
+    private static String write(FaultContext context, Node copy) {
+        ByteString key = ByteString.copyFromUtf8("copy/" + context.random().nextLong());
         PutRequest put = PutRequest.newBuilder()
                 .setPut(Put.newBuilder().setKey(key).setValue(key))
                 .build();
@@ -70,7 +70,7 @@ final class CloneFaults {
         });
         GetRequest get = GetRequest.newBuilder().setKey(key).build();
         boolean there = Await.value(FaultContext.RECOVERY_TIMEOUT, "a response to a get", () -> {
-            KVBlockingStub original = scene.cluster()
+            KVBlockingStub original = context.cluster()
                     .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                     .client()
                     .kv(CALL);

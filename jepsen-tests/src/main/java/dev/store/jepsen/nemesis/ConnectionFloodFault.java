@@ -22,8 +22,8 @@ final class ConnectionFloodFault {
 
     private ConnectionFloodFault() {}
 
-    static String flood(FaultContext scene) {
-        List<Node> nodes = scene.shuffled();
+    static String flood(FaultContext context) {
+        List<Node> nodes = context.shuffled();
         Node crowded = nodes.get(0);
         Node returning = nodes.get(1);
         int clients = Integer.parseInt(crowded.setting("client.max-connections")) + 1;
@@ -42,7 +42,7 @@ final class ConnectionFloodFault {
             }
             returning.kill();
             returning.start();
-            scene.sleepBetween(1_500, 3_000);
+            context.sleepBetween(1_500, 3_000);
             crowd.forEach(NodeClient::close);
             crowd.clear();
             Await.until(

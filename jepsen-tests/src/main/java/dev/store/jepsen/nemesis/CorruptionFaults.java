@@ -31,32 +31,32 @@ final class CorruptionFaults {
         String to(RandomAccessFile file, long length) throws IOException;
     }
 
-    static String flip(FaultContext scene) {
-        return damage(scene, DataFile.any(scene.random()), (file, length) -> {
-            long at = scene.random().nextLong(length);
-            int count = 1 + scene.random().nextInt(4);
+    static String flip(FaultContext context) {
+        return damage(context, DataFile.any(context.random()), (file, length) -> {
+            long at = context.random().nextLong(length);
+            int count = 1 + context.random().nextInt(4);
             for (long place = at; place < Math.min(length, at + count); place++) {
                 file.seek(place);
                 int old = file.read();
                 file.seek(place);
-                file.write(old ^ (1 + scene.random().nextInt(255)));
+                file.write(old ^ (1 + context.random().nextInt(255)));
             }
             return count + " bytes flipped at " + at;
         });
     }
 
-    static String zero(FaultContext scene) {
-        return damage(scene, DataFile.any(scene.random()), (file, length) -> {
-            long at = scene.random().nextLong(length) / BLOCK * BLOCK;
+    static String zero(FaultContext context) {
+        return damage(context, DataFile.any(context.random()), (file, length) -> {
+            long at = context.random().nextLong(length) / BLOCK * BLOCK;
             file.seek(at);
             file.write(new byte[(int) Math.min(BLOCK, length - at)]);
             return "block zeroed at " + at;
         });
     }
 
-    static String truncate(FaultContext scene) {
-        return damage(scene, DataFile.any(scene.random()), (file, length) -> {
-            long to = scene.random().nextLong(length);
+    static String truncate(FaultContext context) {
+        return damage(context, DataFile.any(context.random()), (file, length) -> {
+            long to = context.random().nextLong(length);
             file.setLength(to);
             return "truncated from " + length + " to " + to + " bytes";
         });
@@ -66,23 +66,23 @@ final class CorruptionFaults {
      * Simulates a partial write of the last record of the open log segment. Zeros follow, since the file is
      * preallocated.
      */
-    static String tearLog(FaultContext scene) {
-        return damage(scene, DataFile.OPEN_LOG, (file, length) -> {
+    static String tearLog(FaultContext context) {
+        return damage(context, DataFile.OPEN_LOG, (file, length) -> {
             long end = written(file, length);
-            long torn = 1 + scene.random().nextLong(Math.min(64, Math.max(1, end - 16)));
+            long torn = 1 + context.random().nextLong(Math.min(64, Math.max(1, end - 16)));
             file.seek(end - torn);
             file.write(new byte[(int) torn]);
             return "the last " + torn + " of " + end + " bytes zeroed";
         });
     }
 
-    private static String damage(FaultContext scene, DataFile kind, Damage damage) {
-        Cluster cluster = scene.cluster();
-        Node victim = scene.anyNode();
+    private static String damage(FaultContext context, DataFile kind, Damage damage) {
+        Cluster cluster = context.cluster();
+        Node victim = context.anyNode();
         victim.kill();
         cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
-        Path file = kind.choose(victim.data(), scene.random())
-                .or(() -> DataFile.OPEN_LOG.choose(victim.data(), scene.random()))
+        Path file = kind.choose(victim.data(), context.random())
+                .or(() -> DataFile.OPEN_LOG.choose(victim.data(), context.random()))
                 .orElseThrow(() -> new HarnessException("no " + kind + " in " + victim.data()));
         String done = corrupt(file, damage);
         victim.start();

@@ -11,40 +11,40 @@ final class DiskFaults {
 
     private DiskFaults() {}
 
-    static String fill(FaultContext scene) {
-        Node victim = scene.anyNode();
+    static String fill(FaultContext context) {
+        Node victim = context.anyNode();
         victim.disk().fill();
         try {
             long free = victim.disk().freeBytes();
             if (free > MIB) {
                 throw new IneffectiveFaultException(free + " bytes free on " + victim + ": the fault had no effect");
             }
-            scene.sleepBetween(3_000, 6_000);
+            context.sleepBetween(3_000, 6_000);
             return victim.name() + " had " + free + " bytes free, and "
                     + (victim.isRunning() ? "is running" : "has exited");
         } finally {
             victim.disk().free();
-            scene.sleepBetween(500, 1_000);
+            context.sleepBetween(500, 1_000);
             if (!victim.isRunning()) {
                 victim.start();
             }
         }
     }
 
-    static String powerLossOfOne(FaultContext scene) {
-        return losePower(scene, List.of(scene.anyNode()));
+    static String powerLossOfOne(FaultContext context) {
+        return losePower(context, List.of(context.anyNode()));
     }
 
-    static String powerLossOfAll(FaultContext scene) {
-        return losePower(scene, scene.cluster().live());
+    static String powerLossOfAll(FaultContext context) {
+        return losePower(context, context.cluster().live());
     }
 
-    private static String losePower(FaultContext scene, List<Node> victims) {
-        scene.times().during(() -> victims.parallelStream().forEach(Node::kill));
+    private static String losePower(FaultContext context, List<Node> victims) {
+        context.times().during(() -> victims.parallelStream().forEach(Node::kill));
         String evidence = victims.stream()
                 .map(node -> node.name() + ": " + node.losePower())
                 .collect(Collectors.joining("; "));
-        scene.sleepBetween(0, 1_000);
+        context.sleepBetween(0, 1_000);
         victims.forEach(Node::start);
         return evidence;
     }

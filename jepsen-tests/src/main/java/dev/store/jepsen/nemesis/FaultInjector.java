@@ -8,5 +8,5 @@ interface FaultInjector {
      * @return a description of the evidence that the fault took effect
      * @throws dev.store.jepsen.cluster.HarnessException if the fault had no effect
      */
-    String inject(FaultContext scene);
+    String inject(FaultContext context);
 }

@@ -16,20 +16,20 @@ final class MembershipFaults {
 
     private MembershipFaults() {}
 
-    static String transfer(FaultContext scene) {
-        Node before = scene.cluster().leader();
-        List<Node> others = scene.shuffled();
+    static String transfer(FaultContext context) {
+        Node before = context.cluster().leader();
+        List<Node> others = context.shuffled();
         others.remove(before);
-        lead(scene, others.get(0));
-        return scene.awaitNewLeader(before);
+        lead(context, others.get(0));
+        return context.awaitNewLeader(before);
     }
 
     /** Transfers leadership to a node. */
-    static void lead(FaultContext scene, Node chosen) {
+    static void lead(FaultContext context, Node chosen) {
         // The transfer is rejected until the chosen node has caught up.
         Await.until(FaultContext.RECOVERY_TIMEOUT, "a transfer of leadership to " + chosen, () -> {
-            if (scene.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT) != chosen) {
-                return scene.cluster()
+            if (context.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT) != chosen) {
+                return context.cluster()
                         .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                         .client()
                         .cluster(CALL)
@@ -42,9 +42,9 @@ final class MembershipFaults {
         });
     }
 
-    static String replace(FaultContext scene) {
-        Cluster cluster = scene.cluster();
-        Node victim = scene.anyNode();
+    static String replace(FaultContext context) {
+        Cluster cluster = context.cluster();
+        Node victim = context.anyNode();
         long pid = victim.pid();
         victim.kill();
         cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
@@ -52,8 +52,8 @@ final class MembershipFaults {
         return "process " + pid + " was killed, " + victim.name() + " rejoined as a voter with an empty data directory";
     }
 
-    static String addAndRemove(FaultContext scene) {
-        Cluster cluster = scene.cluster();
+    static String addAndRemove(FaultContext context) {
+        Cluster cluster = context.cluster();
         Node extra = cluster.nodes().stream()
                 .filter(node -> node.name().equals(EXTRA_NODE))
                 .findFirst()
@@ -61,7 +61,7 @@ final class MembershipFaults {
         extra.wipe();
         extra.start();
         MembershipChanges.join(cluster, extra);
-        scene.sleepBetween(500, 2_000);
+        context.sleepBetween(500, 2_000);
         MembershipChanges.remove(cluster, extra);
         int code = extra.awaitExit(FaultContext.RECOVERY_TIMEOUT);
         return EXTRA_NODE + " became a voter, was removed and exited with code " + code;

@@ -18,13 +18,13 @@ import java.util.Random;
  * separate process. Not thread-safe.
  */
 public final class Nemesis {
-    private final FaultContext scene;
+    private final FaultContext context;
     private final HistoryRecorder.Worker worker;
     private final List<String> log = new ArrayList<>();
     private boolean mayStop;
 
     public Nemesis(Cluster cluster, HistoryRecorder recorder, Random random) {
-        this.scene = new FaultContext(cluster, random, new FaultTimes(recorder::nanos));
+        this.context = new FaultContext(cluster, random, new FaultTimes(recorder::nanos));
         this.worker = recorder.worker();
     }
 
@@ -40,7 +40,7 @@ public final class Nemesis {
      * @throws HarnessException if a node exited although no fault explains it, or the cluster does not recover
      */
     public void restartExitedNodes() {
-        for (Node node : scene.cluster().nodes()) {
+        for (Node node : context.cluster().nodes()) {
             if (node.isRunning() || node.name().equals(MembershipFaults.EXTRA_NODE)) {
                 continue;
             }
@@ -48,22 +48,22 @@ public final class Nemesis {
                 throw new HarnessException(
                         node + " exited unexpectedly; the last lines of its log:\n" + node.logTail(30));
             }
-            log.add(node.name() + " had shut itself down: " + CorruptionFaults.restart(scene.cluster(), node));
+            log.add(node.name() + " had shut itself down: " + CorruptionFaults.restart(context.cluster(), node));
         }
-        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
     }
 
     /** Injects one fault and waits until the cluster has recovered. */
     public void inject(Fault fault) {
         worker.invoke("nemesis-" + fault.cliName(), null, Map.of());
         long start = System.nanoTime();
-        scene.times().clear();
+        context.times().clear();
         try {
             restartExitedNodes();
             mayStop |= fault.mayStopNodes();
-            String evidence = fault.injector().inject(scene);
-            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
-            Map<String, Object> facts = new HashMap<>(scene.times().fields());
+            String evidence = fault.injector().inject(context);
+            context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+            Map<String, Object> facts = new HashMap<>(context.times().fields());
             facts.put("proof", evidence);
             worker.ok(null, facts);
             log.add(fault.cliName() + ": " + evidence + "; cluster recovered after "

@@ -28,11 +28,11 @@ final class OldDiskFault {
 
     private OldDiskFault() {}
 
-    static String restartOnOldDisk(FaultContext scene) {
-        Cluster cluster = scene.cluster();
-        Node replaced = scene.anyNode();
+    static String restartOnOldDisk(FaultContext context) {
+        Cluster cluster = context.cluster();
+        Node replaced = context.anyNode();
         String present = replaced.data().getFileName().toString();
-        String old = "old-" + scene.random().nextInt(1_000_000);
+        String old = "old-" + context.random().nextInt(1_000_000);
         replaced.kill();
         replaced.moveData(old);
         replaced.useData(present);
@@ -40,7 +40,7 @@ final class OldDiskFault {
         MembershipChanges.replace(cluster, replaced);
         cluster.awaitReady(FaultContext.RECOVERY_TIMEOUT);
 
-        List<Node> others = scene.shuffled();
+        List<Node> others = context.shuffled();
         others.remove(replaced);
         List<Node> behind = others.subList(0, others.size() / 2);
         List<Node> ahead = new ArrayList<>(others.subList(others.size() / 2, others.size()));

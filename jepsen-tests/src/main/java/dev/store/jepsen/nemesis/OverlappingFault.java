@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 enum OverlappingFault {
     SLOW_SYNCS {
         @Override
-        Started start(FaultContext scene, Node node) {
-            Duration by = Duration.ofMillis(100 + scene.random().nextInt(1_400));
+        Started start(FaultContext context, Node node) {
+            Duration by = Duration.ofMillis(100 + context.random().nextInt(1_400));
             awaitEffect(node.shim()::delayed, () -> node.shim().slowSyncs(by));
             return new Started("syncs of " + node.name() + " took " + by.toMillis() + " ms longer", () -> node.shim()
                     .slowSyncs(Duration.ZERO));
@@ -27,21 +27,21 @@ enum OverlappingFault {
     },
     SLOW_LINK {
         @Override
-        Started start(FaultContext scene, Node node) {
-            FaultProxy link = busyLink(scene);
-            Duration by = Duration.ofMillis(20 + scene.random().nextInt(300));
+        Started start(FaultContext context, Node node) {
+            FaultProxy link = busyLink(context);
+            Duration by = Duration.ofMillis(20 + context.random().nextInt(300));
             awaitEffect(link::delayedChunks, () -> link.slow(by, by));
             return new Started("a follower's connections were delayed by " + by.toMillis() + " ms", link::heal);
         }
     },
     RESET_ONE_CONNECTION {
         @Override
-        Started start(FaultContext scene, Node node) {
-            FaultProxy link = busyLink(scene);
-            int times = 1 + scene.random().nextInt(4);
+        Started start(FaultContext context, Node node) {
+            FaultProxy link = busyLink(context);
+            int times = 1 + context.random().nextInt(4);
             for (int i = 0; i < times; i++) {
-                anyConnection(scene, link).reset();
-                scene.sleepBetween(50, 600);
+                anyConnection(context, link).reset();
+                context.sleepBetween(50, 600);
             }
             return new Started("one connection to a follower was reset " + times + " times", () -> {});
         }
@@ -49,15 +49,15 @@ enum OverlappingFault {
     /** Blackholes one connection permanently. The members must detect that and replace the connection. */
     BLACKHOLE_ONE_CONNECTION {
         @Override
-        Started start(FaultContext scene, Node node) {
-            anyConnection(scene, busyLink(scene)).blackhole();
+        Started start(FaultContext context, Node node) {
+            anyConnection(context, busyLink(context)).blackhole();
             return new Started("one connection to a follower was blackholed permanently", () -> {});
         }
     },
     CLOCK_JUMP {
         @Override
-        Started start(FaultContext scene, Node node) {
-            Duration by = Duration.ofHours(scene.random().nextBoolean() ? 1 : -1);
+        Started start(FaultContext context, Node node) {
+            Duration by = Duration.ofHours(context.random().nextBoolean() ? 1 : -1);
             awaitEffect(node.shim()::shifted, () -> node.shim().shiftClock(by));
             return new Started("the clock of " + node.name() + " was " + by + " off", () -> node.shim()
                     .shiftClock(Duration.ZERO));
@@ -65,32 +65,32 @@ enum OverlappingFault {
     },
     PARTITION {
         @Override
-        Started start(FaultContext scene, Node node) {
-            List<Node> others = scene.cluster().live().stream()
+        Started start(FaultContext context, Node node) {
+            List<Node> others = context.cluster().live().stream()
                     .filter(other -> !other.equals(node))
                     .toList();
             awaitEffect(
-                    () -> PartitionFaults.dropped(scene), () -> PartitionFaults.separate(scene, List.of(node), others));
-            return new Started(node.name() + " was isolated", PartitionFaults.network(scene)::heal);
+                    () -> PartitionFaults.dropped(context), () -> PartitionFaults.separate(context, List.of(node), others));
+            return new Started(node.name() + " was isolated", PartitionFaults.network(context)::heal);
         }
     },
     PAUSE {
         @Override
-        Started start(FaultContext scene, Node node) {
+        Started start(FaultContext context, Node node) {
             node.pause();
             return new Started(node.name() + " was paused", node::resume);
         }
     },
     KILL {
         @Override
-        Started start(FaultContext scene, Node node) {
+        Started start(FaultContext context, Node node) {
             node.kill();
             return new Started(node.name() + " was killed", node::start);
         }
     },
     POWER_LOSS {
         @Override
-        Started start(FaultContext scene, Node node) {
+        Started start(FaultContext context, Node node) {
             return new Started(node.name() + " lost power (" + node.losePower() + ")", node::start);
         }
     };
@@ -104,23 +104,23 @@ enum OverlappingFault {
     record Started(String description, Runnable end) {}
 
     /** Starts this disruption on a running node. Disruptions of connections choose a follower instead. */
-    abstract Started start(FaultContext scene, Node node);
+    abstract Started start(FaultContext context, Node node);
 
     /** The proxy of a random follower. The leader receives no Raft traffic on its own port. */
-    private static FaultProxy busyLink(FaultContext scene) {
-        List<Node> followers = scene.cluster().followers();
-        return followers.get(scene.random().nextInt(followers.size())).raftProxy();
+    private static FaultProxy busyLink(FaultContext context) {
+        List<Node> followers = context.cluster().followers();
+        return followers.get(context.random().nextInt(followers.size())).raftProxy();
     }
 
-    private static ProxiedConnection anyConnection(FaultContext scene, FaultProxy link) {
+    private static ProxiedConnection anyConnection(FaultContext context, FaultProxy link) {
         long deadline = System.nanoTime() + EFFECT_TIMEOUT.toNanos();
         List<ProxiedConnection> active = link.activeConnections(RECENTLY);
         while (active.isEmpty()) {
             pause(deadline);
             // The follower may have become the leader meanwhile.
-            active = busyLink(scene).activeConnections(RECENTLY);
+            active = busyLink(context).activeConnections(RECENTLY);
         }
-        return active.get(scene.random().nextInt(active.size()));
+        return active.get(context.random().nextInt(active.size()));
     }
 
     private static void awaitEffect(LongSupplier count, Runnable start) {

@@ -16,51 +16,51 @@ final class PartitionFaults {
 
     private PartitionFaults() {}
 
-    static String leader(FaultContext scene) {
-        Node leader = scene.cluster().leader();
-        List<Node> others = new ArrayList<>(scene.cluster().live());
+    static String leader(FaultContext context) {
+        Node leader = context.cluster().leader();
+        List<Node> others = new ArrayList<>(context.cluster().live());
         others.remove(leader);
-        return cut(scene, () -> separate(scene, List.of(leader), others), () -> scene.awaitNewLeader(leader));
+        return cut(context, () -> separate(context, List.of(leader), others), () -> context.awaitNewLeader(leader));
     }
 
-    static String one(FaultContext scene) {
-        Node victim = scene.anyNode();
-        List<Node> others = new ArrayList<>(scene.cluster().live());
+    static String one(FaultContext context) {
+        Node victim = context.anyNode();
+        List<Node> others = new ArrayList<>(context.cluster().live());
         others.remove(victim);
-        return cut(scene, () -> separate(scene, List.of(victim), others), () -> victim.name() + " was isolated");
+        return cut(context, () -> separate(context, List.of(victim), others), () -> victim.name() + " was isolated");
     }
 
-    static String halves(FaultContext scene) {
-        Node leader = scene.cluster().leader();
-        List<Node> others = scene.shuffled();
+    static String halves(FaultContext context) {
+        Node leader = context.cluster().leader();
+        List<Node> others = context.shuffled();
         others.remove(leader);
         int smaller = (others.size() + 1) / 2;
         List<Node> minority = new ArrayList<>(others.subList(0, smaller - 1));
         minority.add(leader);
         List<Node> majority = others.subList(smaller - 1, others.size());
-        return cut(scene, () -> separate(scene, minority, majority), () -> scene.awaitNewLeader(leader));
+        return cut(context, () -> separate(context, minority, majority), () -> context.awaitNewLeader(leader));
     }
 
     /**
      * Jepsen's majorities ring: nodes form a circle, and each reaches only the nearest neighbors that give it a
      * majority.
      */
-    static String ring(FaultContext scene) {
-        List<Node> circle = scene.shuffled();
-        return circle.size() == 3 ? bridge(scene, circle) : ring(scene, circle);
+    static String ring(FaultContext context) {
+        List<Node> circle = context.shuffled();
+        return circle.size() == 3 ? bridge(context, circle) : ring(context, circle);
     }
 
-    private static String ring(FaultContext scene, List<Node> circle) {
+    private static String ring(FaultContext context, List<Node> circle) {
         int size = circle.size();
         int near = size / 4;
         return cut(
-                scene,
+                context,
                 () -> {
                     for (int i = 0; i < size; i++) {
                         for (int j = 0; j < size; j++) {
                             int distance = Math.min(Math.floorMod(i - j, size), Math.floorMod(j - i, size));
                             if (distance > near) {
-                                network(scene).cut(circle.get(i), circle.get(j));
+                                network(context).cut(circle.get(i), circle.get(j));
                             }
                         }
                     }
@@ -73,54 +73,54 @@ final class PartitionFaults {
      * are all neighbors. One of the two is the leader, because followers do not communicate and would not notice a
      * partition.
      */
-    private static String bridge(FaultContext scene, List<Node> three) {
-        Node leader = scene.cluster().leader();
+    private static String bridge(FaultContext context, List<Node> three) {
+        Node leader = context.cluster().leader();
         List<Node> followers = new ArrayList<>(three);
         followers.remove(leader);
         Node apart = followers.get(0);
         return cut(
-                scene,
-                () -> separate(scene, List.of(leader), List.of(apart)),
+                context,
+                () -> separate(context, List.of(leader), List.of(apart)),
                 () -> leader.name() + " and " + apart.name() + " could reach only "
                         + followers.get(1).name());
     }
 
-    static String oneWay(FaultContext scene) {
-        Node leader = scene.cluster().leader();
+    static String oneWay(FaultContext context) {
+        Node leader = context.cluster().leader();
         return cut(
-                scene,
-                () -> scene.cluster().live().stream()
+                context,
+                () -> context.cluster().live().stream()
                         .filter(node -> node != leader)
-                        .forEach(node -> network(scene).cut(leader, node)),
-                () -> scene.awaitNewLeader(leader));
+                        .forEach(node -> network(context).cut(leader, node)),
+                () -> context.awaitNewLeader(leader));
     }
 
-    static String flapping(FaultContext scene) {
-        Node victim = scene.cluster().leader();
-        List<Node> others = new ArrayList<>(scene.cluster().live());
+    static String flapping(FaultContext context) {
+        Node victim = context.cluster().leader();
+        List<Node> others = new ArrayList<>(context.cluster().live());
         others.remove(victim);
-        long before = dropped(scene);
+        long before = dropped(context);
         try {
             for (int i = 0; i < FLAPS; i++) {
-                separate(scene, List.of(victim), others);
-                scene.sleepBetween(100, 1_200);
-                network(scene).heal();
-                scene.sleepBetween(50, 600);
+                separate(context, List.of(victim), others);
+                context.sleepBetween(100, 1_200);
+                network(context).heal();
+                context.sleepBetween(50, 600);
             }
         } finally {
-            network(scene).heal();
+            network(context).heal();
         }
-        return dropEvidence(scene, before) + ", " + victim.name() + " was isolated " + FLAPS + " times";
+        return dropEvidence(context, before) + ", " + victim.name() + " was isolated " + FLAPS + " times";
     }
 
-    static String lossy(FaultContext scene) {
+    static String lossy(FaultContext context) {
         return cut(
-                scene,
+                context,
                 () -> {
-                    for (Node from : scene.cluster().live()) {
-                        for (Node to : scene.cluster().live()) {
+                    for (Node from : context.cluster().live()) {
+                        for (Node to : context.cluster().live()) {
                             if (from != to) {
-                                network(scene).dropPercent(from, to, LOSS_PERCENT);
+                                network(context).dropPercent(from, to, LOSS_PERCENT);
                             }
                         }
                     }
@@ -135,43 +135,43 @@ final class PartitionFaults {
         String await();
     }
 
-    private static String cut(FaultContext scene, Runnable how, Effect effect) {
-        long before = dropped(scene);
+    private static String cut(FaultContext context, Runnable how, Effect effect) {
+        long before = dropped(context);
         try {
-            scene.times().during(how);
+            context.times().during(how);
             String seen = effect.await();
-            scene.sleepBetween(500, 3_500);
-            return dropEvidence(scene, before) + ", " + seen;
+            context.sleepBetween(500, 3_500);
+            return dropEvidence(context, before) + ", " + seen;
         } finally {
-            network(scene).heal();
+            network(context).heal();
         }
     }
 
-    static void separate(FaultContext scene, List<Node> some, List<Node> others) {
+    static void separate(FaultContext context, List<Node> some, List<Node> others) {
         for (Node a : some) {
             for (Node b : others) {
-                network(scene).cut(a, b);
-                network(scene).cut(b, a);
+                network(context).cut(a, b);
+                network(context).cut(b, a);
             }
         }
     }
 
-    private static String dropEvidence(FaultContext scene, long before) {
-        long now = dropped(scene);
+    private static String dropEvidence(FaultContext context, long before) {
+        long now = dropped(context);
         if (now == before) {
             throw new IneffectiveFaultException("no packet was dropped: the fault had no effect");
         }
         return (now - before) + " packets dropped";
     }
 
-    static long dropped(FaultContext scene) {
-        return scene.cluster().live().stream()
-                .mapToLong(network(scene)::dropped)
+    static long dropped(FaultContext context) {
+        return context.cluster().live().stream()
+                .mapToLong(network(context)::dropped)
                 .sum();
     }
 
-    static NamespaceNetwork network(FaultContext scene) {
-        return scene.cluster()
+    static NamespaceNetwork network(FaultContext context) {
+        return context.cluster()
                 .namespaces()
                 .orElseThrow(() -> new HarnessException("the nodes are not in network namespaces"));
     }

@@ -12,52 +12,52 @@ final class ProcessFaults {
 
     private ProcessFaults() {}
 
-    static String killLeader(FaultContext scene) {
-        Node leader = scene.cluster().leader();
-        scene.times().during(leader::kill);
-        String evidence = requireExited(List.of(leader)) + ", " + scene.awaitNewLeader(leader);
+    static String killLeader(FaultContext context) {
+        Node leader = context.cluster().leader();
+        context.times().during(leader::kill);
+        String evidence = requireExited(List.of(leader)) + ", " + context.awaitNewLeader(leader);
         leader.start();
         return evidence;
     }
 
-    static String killOne(FaultContext scene) {
-        return killAndRestart(scene, List.of(scene.anyNode()));
+    static String killOne(FaultContext context) {
+        return killAndRestart(context, List.of(context.anyNode()));
     }
 
-    static String killMajority(FaultContext scene) {
-        return killAndRestart(scene, scene.majority());
+    static String killMajority(FaultContext context) {
+        return killAndRestart(context, context.majority());
     }
 
-    static String killAll(FaultContext scene) {
-        return killAndRestart(scene, scene.cluster().live());
+    static String killAll(FaultContext context) {
+        return killAndRestart(context, context.cluster().live());
     }
 
-    static String pauseLeader(FaultContext scene) {
-        Node leader = scene.cluster().leader();
-        scene.times().during(leader::pause);
+    static String pauseLeader(FaultContext context) {
+        Node leader = context.cluster().leader();
+        context.times().during(leader::pause);
         try {
             requireUnresponsive(leader);
-            return leader.name() + " was unresponsive, " + scene.awaitNewLeader(leader);
+            return leader.name() + " was unresponsive, " + context.awaitNewLeader(leader);
         } finally {
             leader.resume();
         }
     }
 
-    static String pauseOne(FaultContext scene) {
-        return pause(scene, List.of(scene.anyNode()));
+    static String pauseOne(FaultContext context) {
+        return pause(context, List.of(context.anyNode()));
     }
 
-    static String pauseMajority(FaultContext scene) {
-        return pause(scene, scene.majority());
+    static String pauseMajority(FaultContext context) {
+        return pause(context, context.majority());
     }
 
-    static String pauseAll(FaultContext scene) {
-        return pause(scene, scene.cluster().live());
+    static String pauseAll(FaultContext context) {
+        return pause(context, context.cluster().live());
     }
 
-    static String rollingRestart(FaultContext scene) {
+    static String rollingRestart(FaultContext context) {
         StringBuilder evidence = new StringBuilder("exit codes");
-        for (Node node : scene.shuffled()) {
+        for (Node node : context.shuffled()) {
             int code = node.terminate(TERMINATION);
             evidence.append(' ').append(node.name()).append(':').append(code);
             if (code != 0) {
@@ -65,24 +65,24 @@ final class ProcessFaults {
                         + " on SIGTERM (expected: 0); the last lines of its log:\n" + node.logTail(20));
             }
             node.start();
-            scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+            context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
         }
         return evidence.toString();
     }
 
-    private static String killAndRestart(FaultContext scene, List<Node> victims) {
-        scene.times().during(() -> victims.forEach(Node::kill));
+    private static String killAndRestart(FaultContext context, List<Node> victims) {
+        context.times().during(() -> victims.forEach(Node::kill));
         String evidence = requireExited(victims);
-        scene.sleepBetween(0, 2_000);
+        context.sleepBetween(0, 2_000);
         victims.forEach(Node::start);
         return evidence;
     }
 
-    private static String pause(FaultContext scene, List<Node> victims) {
+    private static String pause(FaultContext context, List<Node> victims) {
         victims.forEach(Node::pause);
         try {
             victims.forEach(ProcessFaults::requireUnresponsive);
-            scene.sleepBetween(100, 4_000);
+            context.sleepBetween(100, 4_000);
             return names(victims) + " paused and unresponsive";
         } finally {
             victims.forEach(Node::resume);

@@ -14,50 +14,50 @@ final class ProxyFaults {
 
     private ProxyFaults() {}
 
-    static String slow(FaultContext scene) {
-        Duration delay = Duration.ofMillis(20 + scene.random().nextInt(100));
-        Duration jitter = Duration.ofMillis(1 + scene.random().nextInt(100));
+    static String slow(FaultContext context) {
+        Duration delay = Duration.ofMillis(20 + context.random().nextInt(100));
+        Duration jitter = Duration.ofMillis(1 + context.random().nextInt(100));
         return during(
-                scene,
-                all(scene),
+                context,
+                all(context),
                 FaultProxy::delayedChunks,
                 "chunks delayed by at least " + delay.toMillis() + " ms",
                 () -> {
-                    all(scene).forEach(link -> link.slow(delay, jitter));
-                    scene.sleepBetween(2_000, 5_000);
+                    all(context).forEach(link -> link.slow(delay, jitter));
+                    context.sleepBetween(2_000, 5_000);
                 });
     }
 
-    static String narrow(FaultContext scene) {
-        List<FaultProxy> links = scene.cluster().leader().proxies();
+    static String narrow(FaultContext context) {
+        List<FaultProxy> links = context.cluster().leader().proxies();
         return during(
-                scene, links, FaultProxy::delayedChunks, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
+                context, links, FaultProxy::delayedChunks, "chunks throttled to " + NARROW_BYTES + " bytes/s", () -> {
                     links.forEach(link -> link.limitBandwidth(NARROW_BYTES));
-                    scene.sleepBetween(2_000, 5_000);
+                    context.sleepBetween(2_000, 5_000);
                 });
     }
 
-    static String reset(FaultContext scene) {
-        return during(scene, all(scene), FaultProxy::resets, "connections reset", () -> {
+    static String reset(FaultContext context) {
+        return during(context, all(context), FaultProxy::resets, "connections reset", () -> {
             for (int i = 0; i < RESETS; i++) {
-                all(scene).forEach(FaultProxy::reset);
-                scene.sleepBetween(100, 900);
+                all(context).forEach(FaultProxy::reset);
+                context.sleepBetween(100, 900);
             }
         });
     }
 
-    static String dead(FaultContext scene) {
-        Node victim = scene.anyNode();
+    static String dead(FaultContext context) {
+        Node victim = context.anyNode();
         List<FaultProxy> links = victim.proxies();
         return during(
-                scene, links, FaultProxy::discardedBytes, "bytes to and from " + victim.name() + " discarded", () -> {
+                context, links, FaultProxy::discardedBytes, "bytes to and from " + victim.name() + " discarded", () -> {
                     links.forEach(FaultProxy::blackhole);
-                    scene.sleepBetween(2_000, 6_000);
+                    context.sleepBetween(2_000, 6_000);
                 });
     }
 
     private static String during(
-            FaultContext scene,
+            FaultContext context,
             List<FaultProxy> links,
             ToLongFunction<FaultProxy> count,
             String what,
@@ -66,7 +66,7 @@ final class ProxyFaults {
         try {
             inject.run();
         } finally {
-            all(scene).forEach(FaultProxy::heal);
+            all(context).forEach(FaultProxy::heal);
         }
         long affected = links.stream().mapToLong(count).sum() - before;
         if (affected == 0) {
@@ -75,8 +75,8 @@ final class ProxyFaults {
         return affected + " " + what;
     }
 
-    private static List<FaultProxy> all(FaultContext scene) {
-        return scene.cluster().live().stream()
+    private static List<FaultProxy> all(FaultContext context) {
+        return context.cluster().live().stream()
                 .flatMap(node -> node.proxies().stream())
                 .toList();
     }

@@ -18,13 +18,13 @@ final class RelocationFaults {
 
     private RelocationFaults() {}
 
-    static String directory(FaultContext scene) {
-        Node victim = scene.anyNode();
+    static String directory(FaultContext context) {
+        Node victim = context.anyNode();
         Path before = victim.data();
         victim.kill();
-        victim.moveData("data-" + scene.random().nextInt(1_000_000));
+        victim.moveData("data-" + context.random().nextInt(1_000_000));
         victim.start();
-        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
         if (Files.exists(before)) {
             throw new IneffectiveFaultException(before + " still exists after the move: the fault had no effect");
         }
@@ -32,31 +32,31 @@ final class RelocationFaults {
                 + " no longer exists";
     }
 
-    static String oneAddress(FaultContext scene) {
-        return readdress(scene, List.of(scene.anyNode()));
+    static String oneAddress(FaultContext context) {
+        return readdress(context, List.of(context.anyNode()));
     }
 
-    static String allAddresses(FaultContext scene) {
-        return readdress(scene, scene.cluster().live());
+    static String allAddresses(FaultContext context) {
+        return readdress(context, context.cluster().live());
     }
 
     /**
      * Clients discover addresses from the member list, so the list must show the new addresses and none of the old
      * ones.
      */
-    private static String readdress(FaultContext scene, List<Node> victims) {
+    private static String readdress(FaultContext context, List<Node> victims) {
         Set<String> before = endpoints(victims);
         victims.forEach(Node::kill);
-        scene.cluster().readdress(victims);
+        context.cluster().readdress(victims);
         victims.forEach(Node::start);
-        scene.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
         Set<String> now = endpoints(victims);
         if (now.stream().anyMatch(before::contains)) {
             throw new IneffectiveFaultException(
                     "addresses " + now + " overlap the previous addresses " + before + ": the fault had no effect");
         }
         Await.until(FaultContext.RECOVERY_TIMEOUT, "members at " + now + " instead of " + before, () -> {
-            Set<String> listed = listed(scene);
+            Set<String> listed = listed(context);
             return listed.containsAll(now) && before.stream().noneMatch(listed::contains);
         });
         return ProcessFaults.names(victims) + " moved from " + before + " to " + now;
@@ -66,8 +66,8 @@ final class RelocationFaults {
         return nodes.stream().map(node -> node.setting("client.advertise")).collect(Collectors.toSet());
     }
 
-    private static Set<String> listed(FaultContext scene) {
-        return scene
+    private static Set<String> listed(FaultContext context) {
+        return context
                 .cluster()
                 .awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                 .client()

@@ -15,15 +15,15 @@ import java.util.List;
 final class RestoreFault {
     private RestoreFault() {}
 
-    static String restore(FaultContext scene) {
-        Cluster cluster = scene.cluster();
-        List<Node> nodes = scene.shuffled();
-        String name = "restored-" + scene.random().nextInt(1_000_000);
+    static String restore(FaultContext context) {
+        Cluster cluster = context.cluster();
+        List<Node> nodes = context.shuffled();
+        String name = "restored-" + context.random().nextInt(1_000_000);
         Path file = cluster.directory().resolve(name + ".store");
         StoreCommand store = cluster.command(cluster.directory());
-        scene.times().mark(Restores.SAVING);
+        context.times().mark(Restores.SAVING);
         run(store, "snapshot", "save", file.toString());
-        scene.sleepBetween(500, 2_500);
+        context.sleepBetween(500, 2_500);
         long before = cluster.leader().client().status().getHeader().getRevision();
 
         nodes.forEach(Node::kill);
@@ -42,7 +42,7 @@ final class RestoreFault {
                 "--cluster.name=" + name,
                 "--node.name=" + first.name(),
                 "--node.data=" + first.data());
-        scene.times().mark(Restores.RESTORED);
+        context.times().mark(Restores.RESTORED);
         first.start();
         long now = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                 .client()

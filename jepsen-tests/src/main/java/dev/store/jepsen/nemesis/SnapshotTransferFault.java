@@ -17,17 +17,17 @@ final class SnapshotTransferFault {
 
     private SnapshotTransferFault() {}
 
-    static String killInTheMiddle(FaultContext scene) {
-        List<Node> followers = scene.cluster().followers();
-        Node follower = followers.get(scene.random().nextInt(followers.size()));
+    static String killInTheMiddle(FaultContext context) {
+        List<Node> followers = context.cluster().followers();
+        Node follower = followers.get(context.random().nextInt(followers.size()));
         long applied = follower.client().status().getLog().getAppliedIndex();
         follower.kill();
-        Node leader = scene.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT);
+        Node leader = context.cluster().awaitLeader(FaultContext.RECOVERY_TIMEOUT);
         long first = writeUntilLogIsPurged(leader, applied);
-        int kills = 1 + scene.random().nextInt(3);
+        int kills = 1 + context.random().nextInt(3);
         for (int i = 0; i < kills; i++) {
             follower.start();
-            scene.sleepBetween(300, 2_500);
+            context.sleepBetween(300, 2_500);
             follower.kill();
         }
         follower.start();

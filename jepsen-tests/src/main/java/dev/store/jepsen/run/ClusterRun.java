@@ -30,12 +30,12 @@ final class ClusterRun implements AutoCloseable {
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
-    private final RunSpec cell;
+    private final RunSpec spec;
     private final Cluster cluster;
     private final HistoryRecorder recorder;
     private final Random random;
     private final List<WorkloadRun> lanes = new ArrayList<>();
-    private final IdleClients population;
+    private final IdleClients idleClients;
     private final Nemesis nemesis;
     private final Compactor compactor;
     private final ProgressPrinter progress;
@@ -53,20 +53,20 @@ final class ClusterRun implements AutoCloseable {
             HistoryRecorder recorder,
             List<HistoryRecorder> histories,
             PrintStream out) {
-        this.cell = cells.get(0);
+        this.spec = cells.get(0);
         this.cluster = cluster;
         this.recorder = recorder;
-        this.random = new Random(cell.seed());
+        this.random = new Random(spec.seed());
         List<Node> nodes = cluster.nodes();
         for (int i = 0; i < cells.size(); i++) {
             lanes.add(new WorkloadRun(cells.get(i), cluster, histories.get(i), random));
         }
-        this.population = new IdleClients(nodes, cell.size().clients());
+        this.idleClients = new IdleClients(nodes, spec.size().clients());
         this.nemesis = new Nemesis(cluster, recorder, new Random(random.nextLong()));
         // Never compact beyond the revision up to which all timelines have been recorded.
         this.compactor = new Compactor(nodes, recorder, new Random(random.nextLong()), this::seen);
         this.progress = new ProgressPrinter(
-                type -> lanes.stream().mapToLong(lane -> lane.count(type)).sum(), out);
+                type -> lanes.stream().mapToLong(workloadRun -> workloadRun.count(type)).sum(), out);
     }
 
     /** The fault log. */
@@ -74,22 +74,22 @@ final class ClusterRun implements AutoCloseable {
         return nemesis.log();
     }
 
-    void execute(PhaseTimer laps) {
+    void execute(PhaseTimer phaseTimer) {
         lanes.forEach(WorkloadRun::prepare);
         lanes.forEach(WorkloadRun::start);
-        population.start(random);
+        idleClients.start(random);
         compactor.start();
         progress.start();
         Await.sleep(BEFORE);
         injectFaults();
         Await.sleep(AFTER);
-        laps.end("traffic");
+        phaseTimer.end("traffic");
         compactor.close();
         lanes.forEach(WorkloadRun::stopClients);
         nemesis.restartExitedNodes();
-        laps.end("mend");
-        lanes.forEach(lane -> lane.finish(this::revision, RECOVERY_TIMEOUT));
-        population.finish(RECOVERY_TIMEOUT);
+        phaseTimer.end("mend");
+        lanes.forEach(workloadRun -> workloadRun.finish(this::revision, RECOVERY_TIMEOUT));
+        idleClients.finish(RECOVERY_TIMEOUT);
         HistoryRecorder.Worker worker = recorder.worker();
         worker.invoke("compare-members", null, Map.of());
         try {
@@ -97,7 +97,7 @@ final class ClusterRun implements AutoCloseable {
         } catch (HarnessException e) {
             worker.fail(String.valueOf(e.getMessage()), Map.of());
         }
-        laps.end("last reads");
+        phaseTimer.end("last reads");
     }
 
     private long seen() {
@@ -117,18 +117,18 @@ final class ClusterRun implements AutoCloseable {
      * workloads share the cluster, the run continues past its duration until every fault has been injected.
      */
     private void injectFaults() {
-        long end = System.nanoTime() + Duration.ofSeconds(cell.seconds()).toNanos();
+        long end = System.nanoTime() + Duration.ofSeconds(spec.seconds()).toNanos();
         List<Fault> turn = new ArrayList<>();
-        int owed = lanes.size() > 1 && cell.faults() != FaultGroup.ALL
-                ? cell.faults().faults().size()
+        int owed = lanes.size() > 1 && spec.faults() != FaultGroup.ALL
+                ? spec.faults().faults().size()
                 : 0;
         for (int injected = 0; injected < owed || System.nanoTime() < end; injected++) {
-            if (cell.faults().faults().isEmpty()) {
+            if (spec.faults().faults().isEmpty()) {
                 Await.sleep(Duration.ofNanos(end - System.nanoTime()));
                 return;
             }
             if (turn.isEmpty()) {
-                turn.addAll(cell.faults().faults());
+                turn.addAll(spec.faults().faults());
                 Collections.shuffle(turn, random);
             }
             Fault fault = turn.remove(turn.size() - 1);
@@ -145,13 +145,13 @@ final class ClusterRun implements AutoCloseable {
     public void close() {
         progress.close();
         compactor.close();
-        for (WorkloadRun lane : lanes) {
+        for (WorkloadRun workloadRun : lanes) {
             try {
-                lane.close();
+                workloadRun.close();
             } catch (HarnessException e) {
                 // play has already thrown this exception, or a more informative one.
             }
         }
-        population.close();
+        idleClients.close();
     }
 }

@@ -10,26 +10,26 @@ import java.util.Map;
 /**
  * The result of a run.
  *
- * @param cell the run's parameters
+ * @param spec the run's parameters
  * @param build the fingerprint of the product build under test
  * @param status the overall verdict
  * @param reasons why the run is not valid
  * @param verdicts the verdicts of all checkers
  * @param faults the fault log
- * @param metrics rates and latencies
+ * @param statistics rates and latencies
  * @param seconds the total duration
- * @param parts the duration of each phase, in milliseconds
+ * @param phaseMillis the duration of each phase, in milliseconds
  */
 public record RunResult(
-        RunSpec cell,
+        RunSpec spec,
         String build,
         Status status,
         List<String> reasons,
         List<Verdict> verdicts,
         List<String> faults,
-        RunStatistics metrics,
+        RunStatistics statistics,
         long seconds,
-        Map<String, Long> parts) {
+        Map<String, Long> phaseMillis) {
     public RunResult {
         reasons = List.copyOf(reasons);
         verdicts = List.copyOf(verdicts);
@@ -68,9 +68,9 @@ public record RunResult(
     /** The form that is saved next to the history. */
     public RunRecord toRecord() {
         return new RunRecord(
-                cell.workload().cliName(),
-                cell.faults().cliName(),
-                cell.toString(),
+                spec.workload().cliName(),
+                spec.faults().cliName(),
+                spec.toString(),
                 build,
                 status.name(),
                 verdicts.size(),
@@ -78,23 +78,23 @@ public record RunResult(
                         .filter(verdict -> verdict.status() == Verdict.Status.UNKNOWN)
                         .count(),
                 seconds,
-                parts,
+                phaseMillis,
                 reasons,
                 faults,
-                metrics);
+                statistics);
     }
 
     /** A one-line summary, followed by the reasons if the run is not valid. */
     public String summary() {
         return String.format(
                 "%-9s x %-11s %-11s %6d operations, %5d unknown, %2d faults, longest outage %d s, %d s total%s",
-                cell.workload().cliName(),
-                cell.faults().cliName(),
+                spec.workload().cliName(),
+                spec.faults().cliName(),
                 status,
-                metrics.ok(),
-                metrics.unknown(),
-                metrics.effectiveFaults(),
-                metrics.longestOutage(),
+                statistics.ok(),
+                statistics.unknown(),
+                statistics.effectiveFaults(),
+                statistics.longestOutage(),
                 seconds,
                 reasons.isEmpty() ? "" : "\n  " + String.join("\n  ", reasons));
     }

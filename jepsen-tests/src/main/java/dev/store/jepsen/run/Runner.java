@@ -46,19 +46,19 @@ public final class Runner {
 
     private final PrintStream out;
     private final boolean namespaces;
-    private final SeededDefects tampering;
+    private final SeededDefects defects;
 
     /**
      * Creates a runner.
      *
      * @param out receives progress messages
      * @param namespaces whether to put nodes in network namespaces where the machine allows it
-     * @param tampering the bugs to seed into the nodes
+     * @param defects the bugs to seed into the nodes
      */
-    public Runner(PrintStream out, boolean namespaces, SeededDefects tampering) {
+    public Runner(PrintStream out, boolean namespaces, SeededDefects defects) {
         this.out = out;
         this.namespaces = namespaces;
-        this.tampering = tampering;
+        this.defects = defects;
     }
 
     /** Removes the leftovers of killed runs, and prints what it removed. */
@@ -70,8 +70,8 @@ public final class Runner {
     }
 
     /** Executes a run, and saves its history, logs, faults and settings in a directory. */
-    public RunResult run(RunSpec cell, Path directory) {
-        return run(List.of(cell), one -> directory).get(0);
+    public RunResult run(RunSpec spec, Path directory) {
+        return run(List.of(spec), one -> directory).get(0);
     }
 
     /**
@@ -81,26 +81,26 @@ public final class Runner {
      * @param directories the output directory of each cell
      */
     public List<RunResult> run(List<RunSpec> cells, Function<RunSpec, Path> directories) {
-        PhaseTimer laps = new PhaseTimer();
-        cells.forEach(cell -> out.println("run " + cell + " -> " + directories.apply(cell)));
+        PhaseTimer phaseTimer = new PhaseTimer();
+        cells.forEach(spec -> out.println("run " + spec + " -> " + directories.apply(spec)));
         HistoryRecorder recorder = new HistoryRecorder();
         List<HistoryRecorder> histories =
-                cells.stream().map(cell -> startHistory(cell, recorder)).toList();
+                cells.stream().map(spec -> startHistory(spec, recorder)).toList();
         List<String> reasons = new ArrayList<>();
         List<String> faults = new ArrayList<>();
         RunResult.Status status;
         try (Cluster cluster = Cluster.start(layout(cells.get(0)))) {
-            if (tampering.lyingSyncs()) {
+            if (defects.lyingSyncs()) {
                 cluster.nodes().forEach(node -> node.shim().lieAboutSyncs(true));
             }
-            laps.end("start");
-            status = execute(new ClusterRun(cells, cluster, recorder, histories, out), laps, reasons, faults);
-            cells.forEach(cell -> cluster.saveLogs(directories.apply(cell)));
+            phaseTimer.end("start");
+            status = execute(new ClusterRun(cells, cluster, recorder, histories, out), phaseTimer, reasons, faults);
+            cells.forEach(spec -> cluster.saveLogs(directories.apply(spec)));
         } catch (HarnessException e) {
             status = RunResult.Status.INVALID_RUN;
             reasons.add("the cluster did not start: " + e.getMessage());
         }
-        laps.end("end");
+        phaseTimer.end("end");
         List<RunResult> outcomes = new ArrayList<>();
         for (int i = 0; i < cells.size(); i++) {
             Path directory = directories.apply(cells.get(i));
@@ -111,7 +111,7 @@ public final class Runner {
                     status,
                     new ArrayList<>(reasons),
                     faults,
-                    laps);
+                    phaseTimer);
             save(outcome, directory);
             out.println(outcome.summary());
             outcomes.add(outcome);
@@ -119,29 +119,29 @@ public final class Runner {
         return outcomes;
     }
 
-    private static HistoryRecorder startHistory(RunSpec cell, HistoryRecorder recorder) {
+    private static HistoryRecorder startHistory(RunSpec spec, HistoryRecorder recorder) {
         HistoryRecorder history = recorder.child();
         HistoryRecorder.Worker about = history.worker();
-        about.invoke("run", cell.toString(), Map.of("key", cell.workload().cliName()));
-        about.ok(cell.toString(), Map.of());
+        about.invoke("run", spec.toString(), Map.of("key", spec.workload().cliName()));
+        about.ok(spec.toString(), Map.of());
         return history;
     }
 
     private static RunResult judge(
-            RunSpec cell,
+            RunSpec spec,
             History history,
             Path directory,
             RunResult.Status played,
             List<String> reasons,
             List<String> faults,
-            PhaseTimer laps) {
+            PhaseTimer phaseTimer) {
         history.writeTo(directory);
         RunResult.Status status = played;
         List<Verdict> verdicts = played == RunResult.Status.VALID ? HistoryChecks.verdicts(history) : List.of();
         RunStatistics metrics = RunStatistics.of(history);
         if (played == RunResult.Status.VALID) {
-            status = statusOf(cell, verdicts, metrics, reasons);
-        } else if (cell.faults() != FaultGroup.RESTORE) {
+            status = statusOf(spec, verdicts, metrics, reasons);
+        } else if (spec.faults() != FaultGroup.RESTORE) {
             // This check needs no final reads, and names the cause when a lost write has broken the cluster.
             Optional<Verdict> early = MajoritySyncChecker.check(history.calls()).filter(verdict -> !verdict.valid());
             if (early.isPresent()) {
@@ -149,23 +149,23 @@ public final class Runner {
                 status = RunResult.Status.VIOLATION;
             }
         }
-        laps.end("check");
+        phaseTimer.end("check");
         return new RunResult(
-                cell,
+                spec,
                 Distribution.find().build(),
                 status,
                 reasons,
                 verdicts,
                 faults,
                 metrics,
-                laps.seconds(),
-                laps.millis());
+                phaseTimer.seconds(),
+                phaseTimer.millis());
     }
 
     private static RunResult.Status execute(
-            ClusterRun round, PhaseTimer laps, List<String> reasons, List<String> faults) {
+            ClusterRun clusterRun, PhaseTimer phaseTimer, List<String> reasons, List<String> faults) {
         try {
-            round.execute(laps);
+            clusterRun.execute(phaseTimer);
             return RunResult.Status.VALID;
         } catch (IneffectiveFaultException e) {
             reasons.add(String.valueOf(e.getMessage()));
@@ -174,23 +174,23 @@ public final class Runner {
             reasons.add("the cluster misbehaved: " + e.getMessage());
             return RunResult.Status.VIOLATION;
         } finally {
-            round.close();
-            faults.addAll(round.faults());
+            clusterRun.close();
+            faults.addAll(clusterRun.faults());
         }
     }
 
     private static RunResult.Status statusOf(
-            RunSpec cell, List<Verdict> verdicts, RunStatistics metrics, List<String> reasons) {
+            RunSpec spec, List<Verdict> verdicts, RunStatistics metrics, List<String> reasons) {
         RunResult.Status status = worst(verdicts, reasons);
         if (status != RunResult.Status.VALID) {
             return status;
         }
-        long least = (long) cell.workload().baseRate() * cell.seconds() / 2;
+        long least = (long) spec.workload().baseRate() * spec.seconds() / 2;
         if (metrics.ok() < least) {
             reasons.add("too few operations: " + metrics.ok() + " succeeded (expected: at least " + least + ")");
             return RunResult.Status.INVALID_RUN;
         }
-        if (cell.faults() != FaultGroup.NONE && metrics.effectiveFaults() == 0) {
+        if (spec.faults() != FaultGroup.NONE && metrics.effectiveFaults() == 0) {
             reasons.add("no fault took effect");
             return RunResult.Status.INVALID_RUN;
         }
@@ -218,26 +218,26 @@ public final class Runner {
         return unknown ? RunResult.Status.INVALID_RUN : RunResult.Status.VALID;
     }
 
-    private ClusterSpec layout(RunSpec cell) {
-        Set<Capability> needs = cell.faults().capabilities();
+    private ClusterSpec layout(RunSpec spec) {
+        Set<Capability> needs = spec.faults().capabilities();
         boolean apart = namespaces && NamespaceNetwork.unavailableReason().isEmpty();
-        BackgroundLoad size = cell.size();
+        BackgroundLoad size = spec.size();
         Map<String, String> all = new HashMap<>(SETTINGS);
         all.put("client.max-connections", Integer.toString(CONNECTIONS + size.clients()));
-        if (cell.tls()) {
+        if (spec.tls()) {
             all.putAll(TlsConfig.settings());
         }
         return new ClusterSpec(
-                cell.nodes(),
+                spec.nodes(),
                 all,
                 apart || needs.contains(Capability.NAMESPACES),
                 needs.contains(Capability.DISKS),
                 // The shim also records syncs, which MajoritySyncChecker needs.
-                Capability.SHIMS.unavailableReason().isEmpty() || tampering.lyingSyncs(),
+                Capability.SHIMS.unavailableReason().isEmpty() || defects.lyingSyncs(),
                 needs.contains(Capability.PROXIES),
-                tampering.classes(),
+                defects.classes(),
                 size.hasState()
-                        ? PreparedState.of(PreparedState.root(), cell.nodes(), size.keys(), size.stateBytes(), out)
+                        ? PreparedState.of(PreparedState.root(), spec.nodes(), size.keys(), size.stateBytes(), out)
                         : null);
     }
 
@@ -246,9 +246,9 @@ public final class Runner {
             Files.createDirectories(directory);
             Files.write(directory.resolve("faults.log"), outcome.faults());
             List<String> lines = new ArrayList<>();
-            lines.add("bin/jepsen run " + outcome.cell());
+            lines.add("bin/jepsen run " + outcome.spec());
             lines.add(outcome.summary());
-            lines.add(PhaseTimer.format(outcome.parts()));
+            lines.add(PhaseTimer.format(outcome.phaseMillis()));
             outcome.verdicts().forEach(verdict -> lines.add(verdict.toString()));
             Files.write(directory.resolve("outcome.txt"), lines);
             // Written last, so that its presence marks a complete run.

@@ -23,33 +23,33 @@ import java.util.stream.Collectors;
 /** The values of {@code --workload}. */
 public enum WorkloadKind {
     /** Reads, writes, compare-and-sets and deletions of single keys. */
-    REGISTER(10, traffic -> new RegisterWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    REGISTER(10, context -> new RegisterWorkload(context.nodes(), context.recorder(), context.random())),
     /** Adds unique elements to a set, and reads the whole set. */
-    SET(10, traffic -> new SetWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    SET(10, context -> new SetWorkload(context.nodes(), context.recorder(), context.random())),
     /** Transactions that append to lists and read them. */
-    APPEND(5, traffic -> new AppendWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    APPEND(5, context -> new AppendWorkload(context.nodes(), context.recorder(), context.random())),
     /** Transfers between accounts, and reads of all balances at the current and at past revisions. */
-    BANK(5, traffic -> new BankWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    BANK(5, context -> new BankWorkload(context.nodes(), context.recorder(), context.random())),
     /** Many watchers that start, stop, lose their connections and stall. */
-    WATCH(10, traffic -> new WatchWorkload(traffic.nodes(), traffic.recorder(), traffic.random(), traffic.revision())),
+    WATCH(10, context -> new WatchWorkload(context.nodes(), context.recorder(), context.random(), context.revision())),
     /** Leases that are kept alive for a while and then left to expire. */
-    LEASE(2, traffic -> new LeaseWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    LEASE(2, context -> new LeaseWorkload(context.nodes(), context.recorder(), context.random())),
     /** Locks whose holders sometimes outlive their leases, and the resources that the locks protect. */
-    LOCK(5, traffic -> new LockWorkload(traffic.nodes(), traffic.recorder(), traffic.random(), 1)),
+    LOCK(5, context -> new LockWorkload(context.nodes(), context.recorder(), context.random(), 1)),
     /** Semaphores with three permits. */
-    SEMAPHORE(5, traffic -> new LockWorkload(traffic.nodes(), traffic.recorder(), traffic.random(), 3)),
+    SEMAPHORE(5, context -> new LockWorkload(context.nodes(), context.recorder(), context.random(), 3)),
     /** Leader elections and their observers. */
-    ELECTION(2, traffic -> new ElectionWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    ELECTION(2, context -> new ElectionWorkload(context.nodes(), context.recorder(), context.random())),
     /** Service instances that register, send heartbeats and then stop sending them. */
-    REGISTRY(2, traffic -> new RegistryWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    REGISTRY(2, context -> new RegistryWorkload(context.nodes(), context.recorder(), context.random())),
     /** Configuration entries that are published, rolled back and subscribed to. */
-    CONFIG(5, traffic -> new ConfigWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    CONFIG(5, context -> new ConfigWorkload(context.nodes(), context.recorder(), context.random())),
     /** Idempotent writes that are sent several times with the same operation id. */
-    ONCE(8, traffic -> new OnceWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    ONCE(8, context -> new OnceWorkload(context.nodes(), context.recorder(), context.random())),
     /** Writes that depend on a permission which is constantly granted and revoked. */
-    ACCESS(8, traffic -> new AccessWorkload(traffic.nodes(), traffic.recorder(), traffic.random())),
+    ACCESS(8, context -> new AccessWorkload(context.nodes(), context.recorder(), context.random())),
     /** Long-running applications that use all features of the Java client. */
-    APPLICATION(5, traffic -> new ApplicationWorkload(traffic.nodes(), traffic.recorder(), traffic.random()));
+    APPLICATION(5, context -> new ApplicationWorkload(context.nodes(), context.recorder(), context.random()));
 
     private final int baseRate;
 
@@ -71,8 +71,8 @@ public enum WorkloadKind {
         return faults != FaultGroup.RESTORE || this == SET || this == APPLICATION;
     }
 
-    Workload make(WorkloadContext traffic) {
-        return make.apply(traffic);
+    Workload make(WorkloadContext context) {
+        return make.apply(context);
     }
 
     /** The name on the command line. */

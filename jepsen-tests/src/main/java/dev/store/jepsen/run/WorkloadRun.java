@@ -17,14 +17,14 @@ final class WorkloadRun implements AutoCloseable {
     private final BackgroundWatchers watchers;
     private final Workload workload;
 
-    WorkloadRun(RunSpec cell, Cluster cluster, HistoryRecorder recorder, Random random) {
+    WorkloadRun(RunSpec spec, Cluster cluster, HistoryRecorder recorder, Random random) {
         List<Node> nodes = cluster.nodes();
         this.recorder = recorder;
         // No watchers under a restore: events from before it do not describe the state after it.
-        this.watchers = cell.faults() == FaultGroup.RESTORE
+        this.watchers = spec.faults() == FaultGroup.RESTORE
                 ? BackgroundWatchers.none()
-                : BackgroundWatchers.of(cluster, cell.workload().cliName() + "/", random);
-        this.workload = cell.workload()
+                : BackgroundWatchers.of(cluster, spec.workload().cliName() + "/", random);
+        this.workload = spec.workload()
                 .make(new WorkloadContext(nodes, recorder, new Random(random.nextLong()), watchers::seen));
     }
 

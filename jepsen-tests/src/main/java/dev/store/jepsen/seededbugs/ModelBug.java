@@ -10,7 +10,7 @@ enum ModelBug {
     /** A cancelled {@code tryLock} keeps waiting, and eventually holds the lock without the application's knowledge. */
     TRIED_AND_HELD(
             "locks",
-            api("locks/LockClient", "tried.whenAbandoned(() -> asked.cancel(false));", ""),
+            api("locks/LockClient", "tried.whenAbandoned(() -> acquisition.cancel(false));", ""),
             api(
                     "locks/LockClient",
                     "if (!tried.settle(Optional.of(held))) {",
@@ -20,12 +20,12 @@ enum ModelBug {
             "locks",
             api(
                     "locks/LockAcquisition",
-                    "call.cancel(false);\n            var unused = place.leave();",
-                    "place.gone();\n            call.cancel(false);"),
+                    "call.cancel(false);\n            var unused = entry.leave();",
+                    "entry.gone();\n            call.cancel(false);"),
             api(
                     "locks/LockAcquisition",
-                    "if (!asked.settle(granted)) {\n            granted.releaseAbandoned();",
-                    "if (!asked.settle(granted)) {\n            place.gone();")),
+                    "if (!result.settle(granted)) {\n            granted.releaseAbandoned();",
+                    "if (!result.settle(granted)) {\n            entry.gone();")),
     /** Releasing the inner of two nested locks of one owner also releases the outer one. */
     INNER_GIVES_OUTER_AWAY(
             "locks",
@@ -49,12 +49,12 @@ enum ModelBug {
             "barriers",
             api(
                     "locks/Barrier",
-                    "entered.whenAbandoned(() -> {\n            call.cancel(false);\n            var unused = place.leave();\n        });",
+                    "entered.whenAbandoned(() -> {\n            call.cancel(false);\n            var unused = entry.leave();\n        });",
                     ""),
             api(
                     "locks/Barrier",
-                    "if (!entered.settle(null)) {\n                place.releaseAbandoned();",
-                    "if (!entered.settle(null) && false) {\n                place.releaseAbandoned();")),
+                    "if (!entered.settle(null)) {\n                entry.releaseAbandoned();",
+                    "if (!entered.settle(null) && false) {\n                entry.releaseAbandoned();")),
     /** A barrier opens although a party has left since it was counted. */
     OPENED_WITHOUT_A_PARTY(
             "barriers", server("service/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),

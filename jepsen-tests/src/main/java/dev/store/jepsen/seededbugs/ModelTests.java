@@ -20,7 +20,7 @@ public record ModelTests(Path directory, List<Path> patches) {
     /** A seed argument that means: continue after the last seed that was run in this directory. */
     public static final long CONTINUE = -1;
 
-    private static final String MAIN = "dev.store.server.model.Play";
+    private static final String MAIN = "dev.store.server.model.ModelRunner";
 
     public ModelTests {
         patches = List.copyOf(patches);

@@ -47,8 +47,8 @@ enum SeededBug {
             FaultGroup.KILL,
             raft(
                     "keyspace/apply/StoredKeyspace",
-                    "image.put(Rows.META_STATE, after.encode());\n        beginWrite();",
-                    "if (position.index() % 50 == 0) {\n            image.put(Rows.META_STATE, after.encode());\n"
+                    "writeBatch.put(Rows.META_STATE, after.encode());\n        beginWrite();",
+                    "if (position.index() % 50 == 0) {\n            writeBatch.put(Rows.META_STATE, after.encode());\n"
                             + "        }\n        beginWrite();")),
     /** One watch event in ten thousand is dropped, so a run must deliver many times that number. */
     DROPPED_EVENT(
@@ -83,16 +83,16 @@ enum SeededBug {
             FaultGroup.NONE,
             raft(
                     "watch/RingWatchHub",
-                    "boolean answered = watcher.responseProgress(dispatched);",
-                    "boolean answered = watcher.responseProgress(dispatched + 4);"),
+                    "boolean responded = watcher.respondToProgressRequest(dispatched);",
+                    "boolean responded = watcher.respondToProgressRequest(dispatched + 4);"),
             raft(
                     "watch/RingWatchHub",
                     "progressTimes.run(dispatched, this::wakeLater);",
                     "progressTimes.run(dispatched + 4, this::wakeLater);"),
             raft(
                     "watch/RingWatchHub",
-                    "if (watcher.responseProgress(dispatched)) {",
-                    "if (watcher.responseProgress(dispatched + 4)) {")),
+                    "if (watcher.respondToProgressRequest(dispatched)) {",
+                    "if (watcher.respondToProgressRequest(dispatched + 4)) {")),
     /** A retried write is applied again. */
     BLIND_RETRY(
             WorkloadKind.ONCE,
@@ -165,8 +165,8 @@ enum SeededBug {
             FaultGroup.NONE,
             raft(
                     "keyspace/apply/BatchApplier",
-                    "sessions.endBatch(leaseTimeMs, image);\n        return results;",
-                    "sessions.endBatch(leaseTimeMs, image);\n        java.util.Collections.reverse(results);\n"
+                    "sessions.endBatch(leaseTimeMs, batch);\n        return results;",
+                    "sessions.endBatch(leaseTimeMs, batch);\n        java.util.Collections.reverse(results);\n"
                             + "        return results;")),
     /** A transaction stops after its first put. */
     HALF_TRANSACTION(

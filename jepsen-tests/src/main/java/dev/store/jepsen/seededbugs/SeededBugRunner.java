@@ -117,8 +117,8 @@ public final class SeededBugRunner {
         String last = "";
         for (int i = 1; i <= attempts; i++) {
             int time = Math.max(seconds, bug.minSeconds());
-            RunSpec cell = new RunSpec(bug.workload(), bug.faults(), time, NODES, seed + i);
-            RunResult outcome = runner.run(cell, directory.resolve("run-" + i));
+            RunSpec spec = new RunSpec(bug.workload(), bug.faults(), time, NODES, seed + i);
+            RunResult outcome = runner.run(spec, directory.resolve("run-" + i));
             last = String.join("\n", outcome.reasons());
             if (outcome.status() == RunResult.Status.VIOLATION) {
                 return new Detection(name, true, i, last);

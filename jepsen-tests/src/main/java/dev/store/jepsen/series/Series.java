@@ -54,16 +54,16 @@ public final class Series {
     }
 
     /** Whether the directory has a reusable result for this cell. */
-    public boolean has(RunSpec cell) {
-        return found(cell).filter(this::isReusable).isPresent();
+    public boolean has(RunSpec spec) {
+        return found(spec).filter(this::isReusable).isPresent();
     }
 
     /**
      * Reuses the saved result of a cell, or executes it. A violation is never overwritten by a rerun, unless the user
      * asks to repeat the runs of an earlier build. The directory of a result that is not reused is renamed.
      */
-    public RunRecord runOrReuse(RunSpec cell) {
-        runOrReuse(List.of(cell));
+    public RunRecord runOrReuse(RunSpec spec) {
+        runOrReuse(List.of(spec));
         return sections.get(sections.size() - 1).run();
     }
 
@@ -73,15 +73,15 @@ public final class Series {
     public void runOrReuse(List<RunSpec> cells) {
         List<RunSpec> together = new ArrayList<>();
         List<RunSpec> alone = new ArrayList<>();
-        for (RunSpec cell : cells) {
-            Path place = place(cell);
-            Optional<RunRecord> found = found(cell);
+        for (RunSpec spec : cells) {
+            Path place = place(spec);
+            Optional<RunRecord> found = found(spec);
             if (found.isPresent() && isReusable(found.get())) {
-                out.println("reusing " + cell + ": " + found.get().status());
+                out.println("reusing " + spec + ": " + found.get().status());
                 sections.add(HtmlReport.Section.of(found.get(), place));
                 continue;
             }
-            (found.isPresent() && !found.get().isConclusive() ? alone : together).add(cell);
+            (found.isPresent() && !found.get().isConclusive() ? alone : together).add(spec);
             if (Files.exists(place)) {
                 putAside(
                         place,
@@ -91,7 +91,7 @@ public final class Series {
         if (!together.isEmpty()) {
             run(together);
         }
-        alone.forEach(cell -> run(List.of(cell)));
+        alone.forEach(spec -> run(List.of(spec)));
     }
 
     private void run(List<RunSpec> cells) {
@@ -105,8 +105,8 @@ public final class Series {
         out.println(write());
     }
 
-    private Path place(RunSpec cell) {
-        return directory.resolve(cell.name());
+    private Path place(RunSpec spec) {
+        return directory.resolve(spec.name());
     }
 
     /** Writes the report, prints the totals and returns the exit code. */
@@ -135,14 +135,14 @@ public final class Series {
     }
 
     /** The saved result of a cell. Empty if there is none, or if the run was interrupted. */
-    private Optional<RunRecord> found(RunSpec cell) {
-        Path file = directory.resolve(cell.name()).resolve(RunRecord.FILE);
+    private Optional<RunRecord> found(RunSpec spec) {
+        Path file = directory.resolve(spec.name()).resolve(RunRecord.FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         RunRecord run = JsonFile.read(file, RunRecord.class);
-        if (!run.command().equals(cell.toString())) {
-            throw new IllegalArgumentException(file + ": " + run.command() + " (expected: " + cell + ")");
+        if (!run.command().equals(spec.toString())) {
+            throw new IllegalArgumentException(file + ": " + run.command() + " (expected: " + spec + ")");
         }
         return Optional.of(run);
     }

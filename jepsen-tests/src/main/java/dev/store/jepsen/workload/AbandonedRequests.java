@@ -31,13 +31,13 @@ final class AbandonedRequests {
     /** Makes one random request, and either abandons it or releases what it acquired. */
     void turn(StoreClient store, Random mine) {
         switch (mine.nextInt(4)) {
-            case 0 -> ask(store.locks().lock(lock()), mine).ifPresent(HeldLock::close);
+            case 0 -> awaitOrAbandon(store.locks().lock(lock()), mine).ifPresent(HeldLock::close);
             case 1 ->
-                ask(store.locks().tryLock(permit()), mine)
+                awaitOrAbandon(store.locks().tryLock(permit()), mine)
                         .flatMap(permit -> permit)
                         .ifPresent(HeldLock::close);
             case 2 -> meet(store, mine);
-            default -> ask(store.services().register(instance()), mine).ifPresent(AbandonedRequests::deregister);
+            default -> awaitOrAbandon(store.services().register(instance()), mine).ifPresent(AbandonedRequests::deregister);
         }
     }
 
@@ -73,8 +73,8 @@ final class AbandonedRequests {
         }
     }
 
-    private static <T> Optional<T> ask(CompletableFuture<T> wish, Random mine) {
-        return Cancellations.resultOf(Cancellations.maybeAbandon(2, wish, mine));
+    private static <T> Optional<T> awaitOrAbandon(CompletableFuture<T> request, Random mine) {
+        return Cancellations.resultOf(Cancellations.maybeAbandon(2, request, mine));
     }
 
     /** Waits until the lock and the semaphore have no holders or waiters. */

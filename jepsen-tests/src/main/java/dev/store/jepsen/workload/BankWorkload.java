@@ -78,8 +78,8 @@ public final class BankWorkload extends AbstractWorkload {
         if (dice < 25) {
             caller.read("bank-read", null, Map.of(), client -> read(client, 0));
         } else if (dice < 45) {
-            long asked = Math.max(first, newest.get() - mine.nextInt(BACK));
-            caller.read("bank-read-at", asked, Map.of(), client -> read(client, asked));
+            long requestedRevision = Math.max(first, newest.get() - mine.nextInt(BACK));
+            caller.read("bank-read-at", requestedRevision, Map.of(), client -> read(client, requestedRevision));
         } else {
             int from = mine.nextInt(ACCOUNTS);
             int to = (from + 1 + mine.nextInt(ACCOUNTS - 1)) % ACCOUNTS;

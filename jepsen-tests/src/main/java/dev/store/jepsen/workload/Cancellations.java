@@ -19,22 +19,22 @@ final class Cancellations {
     private Cancellations() {}
 
     /** Abandons one in {@code oneIn} requests, possibly just as its response arrives. */
-    static <T> CompletableFuture<T> maybeAbandon(int oneIn, CompletableFuture<T> asked, Random mine) {
+    static <T> CompletableFuture<T> maybeAbandon(int oneIn, CompletableFuture<T> request, Random mine) {
         if (mine.nextInt(oneIn) > 0) {
-            return asked;
+            return request;
         }
         if (mine.nextBoolean()) {
-            return asked.orTimeout(1L + mine.nextInt(300), TimeUnit.MILLISECONDS);
+            return request.orTimeout(1L + mine.nextInt(300), TimeUnit.MILLISECONDS);
         }
         Await.sleep(Duration.ofMillis(mine.nextInt(100)));
-        asked.cancel(true);
-        return asked;
+        request.cancel(true);
+        return request;
     }
 
     /** Waits for a result. Returns empty if the request was cancelled or failed. */
-    static <T> Optional<T> resultOf(CompletableFuture<T> asked) {
+    static <T> Optional<T> resultOf(CompletableFuture<T> request) {
         try {
-            return Optional.of(asked.join());
+            return Optional.of(request.join());
         } catch (CancellationException | CompletionException e) {
             return Optional.empty();
         }

@@ -101,7 +101,7 @@ public final class ConfigWorkload extends AbstractWorkload {
                     back,
                     Map.of("key", name(entry)),
                     () -> maybeAbandon.apply(store.config().rollback(name(entry), back, "")),
-                    published -> response(entry, published));
+                    published -> toCompletion(entry, published));
         } else {
             Optional<Published> unused = publish(store, calls, entry, maybeAbandon);
         }
@@ -118,10 +118,10 @@ public final class ConfigWorkload extends AbstractWorkload {
                 content,
                 Map.of("key", name(entry)),
                 () -> maybeAbandon.apply(store.config().publish(Draft.of(name(entry), content))),
-                published -> response(entry, published));
+                published -> toCompletion(entry, published));
     }
 
-    private RandomNodeClient.Completion response(int entry, Published published) {
+    private RandomNodeClient.Completion toCompletion(int entry, Published published) {
         if (!published.first().changed()) {
             return RandomNodeClient.Completion.rejected("content unchanged");
         }

@@ -101,7 +101,7 @@ public final class ElectionWorkload extends AbstractWorkload {
     private void turn(StoreClient store, HistoryRecorder.Worker worker, Random mine) {
         String owner = "candidate-" + terms.incrementAndGet();
         worker.invoke("lock", owner, Map.of("key", NAME, "lease-sent", 0L, "ttl", 0L));
-        CompletableFuture<HeldLock> asked = store.locks()
+        CompletableFuture<HeldLock> campaign = store.locks()
                 .lock(LockSpec.exclusive(NAME)
                         .owner(owner)
                         .value(Bytes.of(owner))
@@ -110,11 +110,11 @@ public final class ElectionWorkload extends AbstractWorkload {
         if (mine.nextInt(4) == 0) {
             // Simulates an application's own timeout. A candidate that cancels must neither lead nor block others.
             Await.sleep(Duration.ofMillis(mine.nextInt(150)));
-            asked.cancel(true);
+            campaign.cancel(true);
         }
         HeldLock held;
         try {
-            held = asked.join();
+            held = campaign.join();
         } catch (CancellationException e) {
             worker.info("cancelled", Map.of());
             return;

@@ -152,7 +152,7 @@ public final class LeaseProcess {
             StreamObserver<LeaseKeepAliveRequest> stream = node.client()
                     .leaseStreams()
                     .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
-                    .keepAlive(new FirstAnswer(response));
+                    .keepAlive(new FirstResponseObserver(response));
             stream.onNext(
                     LeaseKeepAliveRequest.newBuilder().addLeaseIds(leaseId).build());
             long ttl = response.get(limit.toMillis() + 1_000, TimeUnit.MILLISECONDS);
@@ -194,7 +194,7 @@ public final class LeaseProcess {
         observer.ok(null, Map.of("node", node.name()));
     }
 
-    private record FirstAnswer(CompletableFuture<Long> reply) implements StreamObserver<LeaseKeepAliveResponse> {
+    private record FirstResponseObserver(CompletableFuture<Long> reply) implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
             reply.complete(response.getResults(0).getTtlMs());

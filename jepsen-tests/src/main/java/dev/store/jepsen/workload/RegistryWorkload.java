@@ -129,11 +129,11 @@ public final class RegistryWorkload extends AbstractWorkload {
         Registration registration = Registration.of(CANCELLED_SERVICE, "machine", id)
                 .address("10.0.0.1")
                 .persistent();
-        CompletableFuture<RegisteredInstance> asked =
+        CompletableFuture<RegisteredInstance> pending =
                 Cancellations.maybeAbandon(1, store.services().register(registration), mine);
         // Registrations that completed before the cancellation are deregistered at the end.
-        Cancellations.resultOf(asked).ifPresent(unwanted::add);
-        Throwable failure = asked.handle((done, thrown) -> thrown).join();
+        Cancellations.resultOf(pending).ifPresent(unwanted::add);
+        Throwable failure = pending.handle((done, thrown) -> thrown).join();
         endings.put(id, failure == null ? "succeeded" : failure.toString());
         if (failure instanceof StoreException told && told.code().outcome() == ErrorCode.Outcome.UNKNOWN) {
             // The request failed before the cancellation, and the error said that it may have taken effect.

@@ -88,8 +88,8 @@ public final class WatchProcess implements AutoCloseable {
     /** The changes received so far, in order of arrival. */
     public synchronized List<Change> changes() {
         List<Change> changes = new ArrayList<>();
-        for (WatchMessage sighting : messages) {
-            if (sighting instanceof WatchMessage.Events events) {
+        for (WatchMessage message : messages) {
+            if (message instanceof WatchMessage.Events events) {
                 changes.addAll(events.changes());
             }
         }

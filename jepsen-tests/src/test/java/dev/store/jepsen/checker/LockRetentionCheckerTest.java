@@ -33,7 +33,7 @@ class LockRetentionCheckerTest {
     }
 
     @Test
-    void livingOwnerWhoLosesItsLockWhileWritesGoOnIsCaught() {
+    void liveOwnerThatLosesItsLockWhileWritesSucceedIsCaught() {
         List<Operation> calls = writes(0, 20 * SECOND);
         calls.add(lost(20 * SECOND));
 

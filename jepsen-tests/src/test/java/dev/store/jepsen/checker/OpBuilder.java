@@ -19,8 +19,8 @@ record OpBuilder(String f, String key, @Nullable Object argument, long begin, Ma
         return new OpBuilder(f, key, argument, begin, more);
     }
 
-    Operation ok(long end, @Nullable Object response, Map<String, Object> answered) {
-        return done(end, OpType.OK, response, answered);
+    Operation ok(long end, @Nullable Object response, Map<String, Object> completionFields) {
+        return done(end, OpType.OK, response, completionFields);
     }
 
     Operation ok(long end, @Nullable Object response) {
@@ -35,11 +35,11 @@ record OpBuilder(String f, String key, @Nullable Object argument, long begin, Ma
         return done(end, OpType.INFO, argument, Map.of("error", "CONNECTION_LOST"));
     }
 
-    private Operation done(long end, OpType type, @Nullable Object value, Map<String, Object> answered) {
+    private Operation done(long end, OpType type, @Nullable Object value, Map<String, Object> completionFields) {
         Map<String, Object> all = new java.util.HashMap<>(facts);
         all.put("key", key);
         return new Operation(
                 new Op(begin, begin * 1_000_000, begin, OpType.INVOKE, f, argument, all),
-                new Op(end, end * 1_000_000, begin, type, f, value, answered));
+                new Op(end, end * 1_000_000, begin, type, f, value, completionFields));
     }
 }

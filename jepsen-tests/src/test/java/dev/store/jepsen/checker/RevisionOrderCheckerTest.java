@@ -67,7 +67,7 @@ class RevisionOrderCheckerTest {
     }
 
     @Test
-    void aWriteThatTakesEffectBeforeItWasAskedForIsCaught() {
+    void aWriteThatTakesEffectBeforeItsInvocationIsCaught() {
         assertThat(check(write(0, 1, "a", 2), OTHER, read(4, 5, "b", 4), write(6, 7, "b", 4), unknown(3, "c"))
                         .problems())
                 .singleElement()

@@ -59,7 +59,7 @@ class NodeClientTest {
         Await.sleep(LONGER_THAN_SHARED_THREADS_LIVE);
         slow.goesOn.complete(null);
 
-        assertThat(slow.told.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
+        assertThat(slow.reported.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
     }
 
     @Test
@@ -68,13 +68,13 @@ class NodeClientTest {
         NodeClient client = watching(first);
         first.goesOn.complete(null);
         client.close();
-        first.told.join();
+        first.reported.join();
         Await.sleep(LONGER_THAN_SHARED_THREADS_LIVE);
 
         Slow later = new Slow();
         client.watch().watch(later);
 
-        assertThat(later.told.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
+        assertThat(later.reported.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
     }
 
     /** Returns a client whose watcher has received its first response. */
@@ -89,7 +89,7 @@ class NodeClientTest {
     private static final class Slow implements StreamObserver<WatchResponse> {
         final CompletableFuture<Void> first = new CompletableFuture<>();
         final CompletableFuture<Void> goesOn = new CompletableFuture<>();
-        final CompletableFuture<Throwable> told = new CompletableFuture<>();
+        final CompletableFuture<Throwable> reported = new CompletableFuture<>();
 
         @Override
         public void onNext(WatchResponse response) {
@@ -99,7 +99,7 @@ class NodeClientTest {
 
         @Override
         public void onError(Throwable failure) {
-            told.complete(failure);
+            reported.complete(failure);
         }
 
         @Override

@@ -11,55 +11,55 @@ import org.junit.jupiter.api.Test;
 class PacketDropProgramTest {
     private static final int A = 0x0ac80101;
     private static final int B = 0x0ac80102;
-    private static final int RIG = 0x0ac801fe;
+    private static final int HARNESS = 0x0ac801fe;
     private static final List<Integer> NO_PORTS = List.of();
     private static final List<Integer> PORTS_OF_B = List.of(20_001, 20_002);
 
     @Test
     void onlyPacketsToTheHostAreDropped() {
-        String program = PacketDropProgram.to(B, RIG, NO_PORTS, 100);
+        String program = PacketDropProgram.to(B, HARNESS, NO_PORTS, 100);
 
         assertThat(passes(program, tcp(A, 40_000, B, 7401), 0)).isFalse();
-        assertThat(passes(program, tcp(A, 40_000, RIG, 20_001), 0)).isTrue();
+        assertThat(passes(program, tcp(A, 40_000, HARNESS, 20_001), 0)).isTrue();
         assertThat(passes(program, arp(), 0)).isTrue();
     }
 
     @Test
     void packetsToTheProxiesOfTheHostAreDroppedToo() {
-        String program = PacketDropProgram.to(B, RIG, PORTS_OF_B, 100);
+        String program = PacketDropProgram.to(B, HARNESS, PORTS_OF_B, 100);
 
         assertThat(passes(program, tcp(A, 40_000, B, 7401), 0)).isFalse();
-        assertThat(passes(program, tcp(A, 40_000, RIG, 20_001), 0)).isFalse();
-        assertThat(passes(program, tcp(A, 40_000, RIG, 20_002), 0)).isFalse();
+        assertThat(passes(program, tcp(A, 40_000, HARNESS, 20_001), 0)).isFalse();
+        assertThat(passes(program, tcp(A, 40_000, HARNESS, 20_002), 0)).isFalse();
         // These pass: packets to other nodes' proxies, responses to the harness, and the same port number on another
         // host.
-        assertThat(passes(program, tcp(A, 40_000, RIG, 20_003), 0)).isTrue();
-        assertThat(passes(program, tcp(A, 20_001, RIG, 50_000), 0)).isTrue();
+        assertThat(passes(program, tcp(A, 40_000, HARNESS, 20_003), 0)).isTrue();
+        assertThat(passes(program, tcp(A, 20_001, HARNESS, 50_000), 0)).isTrue();
         assertThat(passes(program, tcp(B, 40_000, A, 20_001), 0)).isTrue();
         assertThat(passes(program, arp(), 0)).isTrue();
     }
 
     @Test
     void packetsFromTheProxiesOfTheHostAreDropped() {
-        String program = PacketDropProgram.from(RIG, PORTS_OF_B, 100);
+        String program = PacketDropProgram.from(HARNESS, PORTS_OF_B, 100);
 
-        assertThat(passes(program, tcp(RIG, 20_001, A, 40_000), 0)).isFalse();
-        assertThat(passes(program, tcp(RIG, 20_002, A, 40_000), 0)).isFalse();
-        assertThat(passes(program, tcp(RIG, 20_003, A, 40_000), 0)).isTrue();
+        assertThat(passes(program, tcp(HARNESS, 20_001, A, 40_000), 0)).isFalse();
+        assertThat(passes(program, tcp(HARNESS, 20_002, A, 40_000), 0)).isFalse();
+        assertThat(passes(program, tcp(HARNESS, 20_003, A, 40_000), 0)).isTrue();
         assertThat(passes(program, tcp(B, 20_001, A, 40_000), 0)).isTrue();
         assertThat(passes(program, arp(), 0)).isTrue();
     }
 
     @Test
     void aPercentageOfTheMatchingPacketsIsDropped() {
-        String program = PacketDropProgram.to(B, RIG, PORTS_OF_B, 20);
+        String program = PacketDropProgram.to(B, HARNESS, PORTS_OF_B, 20);
         long aFifth = (1L << 32) / 100 * 20;
 
-        for (ByteBuffer packet : List.of(tcp(A, 40_000, B, 7401), tcp(A, 40_000, RIG, 20_002))) {
+        for (ByteBuffer packet : List.of(tcp(A, 40_000, B, 7401), tcp(A, 40_000, HARNESS, 20_002))) {
             assertThat(passes(program, packet, aFifth - 1)).isFalse();
             assertThat(passes(program, packet, aFifth)).isTrue();
         }
-        assertThat(passes(program, tcp(A, 40_000, RIG, 20_003), 0)).isTrue();
+        assertThat(passes(program, tcp(A, 40_000, HARNESS, 20_003), 0)).isTrue();
     }
 
     private static ByteBuffer tcp(int source, int sourcePort, int destination, int destinationPort) {

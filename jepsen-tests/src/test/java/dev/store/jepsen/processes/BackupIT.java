@@ -93,11 +93,11 @@ class BackupIT {
     }
 
     /** Starts a joining node, adds it as a learner and promotes it to a voter. */
-    static void grow(Cluster cluster, Node asked, Node node) {
+    static void grow(Cluster cluster, Node viaNode, Node node) {
         node.start();
         Await.until(Await.TIMEOUT, node + " to become a learner", () -> {
-            if (!isMember(asked, node.name())) {
-                cluster.addLearner(asked, node);
+            if (!isMember(viaNode, node.name())) {
+                cluster.addLearner(viaNode, node);
             }
             return true;
         });
@@ -107,8 +107,8 @@ class BackupIT {
         });
     }
 
-    private static boolean isMember(Node asked, String name) {
-        return asked.client().cluster(CALL).members(MembersRequest.getDefaultInstance()).getMembersList().stream()
+    private static boolean isMember(Node viaNode, String name) {
+        return viaNode.client().cluster(CALL).members(MembersRequest.getDefaultInstance()).getMembersList().stream()
                 .map(Member::getName)
                 .anyMatch(name::equals);
     }

@@ -76,8 +76,8 @@ class DiskSpaceIT {
     @Test
     void aNearlyFullDiskIsReportedAndRejectsWritesBeforeTheMemberCrashes() {
         assertTrue(SimulatedDisk.unavailableReason().isEmpty(), SimulatedDisk.unavailableReason());
-        ClusterSpec layout = new ClusterSpec(1, Map.of(), false, true, false, false, List.of(), null);
-        try (Cluster cluster = Cluster.start(layout);
+        ClusterSpec spec = new ClusterSpec(1, Map.of(), false, true, false, false, List.of(), null);
+        try (Cluster cluster = Cluster.start(spec);
                 StoreClient client =
                         StoreClient.builder().endpoints(cluster.endpoints()).build()) {
             Node node = cluster.node("n1");

@@ -156,7 +156,7 @@ class EtcdctlIT {
     }
 
     @Test
-    void anElectionShowsWhoWasElected() {
+    void anElectionShowsItsLeader() {
         Running first = etcdctl.start("elect", name, "one");
         first.awaitPrinted("one");
         Running observer = etcdctl.start("elect", "-l", name);
@@ -178,7 +178,7 @@ class EtcdctlIT {
         Node fourth = cluster.newJoiner("e4");
         try {
             fourth.start();
-            addOnceItResponses(fourth, "--learner");
+            addWhenReachable(fourth, "--learner");
             String id = idOf(fourth);
             Await.until(
                     Await.TIMEOUT,
@@ -198,7 +198,7 @@ class EtcdctlIT {
         Node fifth = cluster.newJoiner("e5");
         try {
             fifth.start();
-            addOnceItResponses(fifth, "--command-timeout=60s");
+            addWhenReachable(fifth, "--command-timeout=60s");
             Await.until(Await.TIMEOUT, "e5 to become a voter", () -> isListedAsVoter(fifth));
             assertThat(ok("member", "remove", idOf(fifth))).contains("removed");
         } finally {
@@ -208,7 +208,7 @@ class EtcdctlIT {
     }
 
     /** Retries the addition, because the leader cannot reach a new node until the node has opened its port. */
-    private void addOnceItResponses(Node joiner, String option) {
+    private void addWhenReachable(Node joiner, String option) {
         String url = "http://" + joiner.name() + "@" + joiner.raftEndpoint() + "?client=" + joiner.clientEndpoint();
         Await.until(
                 Await.TIMEOUT,

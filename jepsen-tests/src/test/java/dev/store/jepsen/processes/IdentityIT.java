@@ -56,7 +56,7 @@ class IdentityIT {
             Await.until(Await.TIMEOUT, "a put that the successor acknowledges", () -> put(leader.client(), "after"));
             leader.kill();
             replaced.kill();
-            anOldDiskDoesNotResponseForItsSuccessor(replaced, oldDisk, third);
+            anOldDiskDoesNotRespondForItsSuccessor(replaced, oldDisk, third);
 
             leader.start();
             cluster.awaitReady(Await.TIMEOUT);
@@ -97,7 +97,7 @@ class IdentityIT {
     }
 
     /** The old disk and the third node would form a majority that lacks acknowledged writes. */
-    private static void anOldDiskDoesNotResponseForItsSuccessor(Node replaced, Path oldDisk, Node third)
+    private static void anOldDiskDoesNotRespondForItsSuccessor(Node replaced, Path oldDisk, Node third)
             throws IOException {
         Path successor = replaced.data().resolveSibling("successor");
         Files.move(replaced.data(), successor);
@@ -117,8 +117,8 @@ class IdentityIT {
 
     private static void ofTwoCopiesOneIsTheMember(Cluster cluster, Node original) {
         original.kill();
-        try (ClonedNodes copies = cluster.copy(List.of(original))) {
-            Node copy = copies.nodes().get(0);
+        try (ClonedNodes clones = cluster.copy(List.of(original))) {
+            Node copy = clones.nodes().get(0);
             original.start();
             cluster.awaitReady(Await.TIMEOUT);
             isRefusedBeside(original, copy);

@@ -48,7 +48,7 @@ class NewcomerIT {
             assertThat(taken.output()).contains(String.valueOf(base)).contains("in use");
 
             keysWithAccentsStayApartWithoutALocale(store);
-            whoReadsNoMoreOfAPipeHearsNoComplaint(store);
+            aClosedPipePrintsNoError(store);
             File screen = store.newOutput();
             Process watch = store.start(screen, "watch", "greeting");
             putUntilSeen(store, screen);
@@ -133,7 +133,7 @@ class NewcomerIT {
                 .contains("locale=C");
     }
 
-    private static void whoReadsNoMoreOfAPipeHearsNoComplaint(StoreCommand store) {
+    private static void aClosedPipePrintsNoError(StoreCommand store) {
         StoreCommand.Result typed =
                 store.shell("bin/store range --prefix loc/ | true; echo exit code ${PIPESTATUS[0]}");
 

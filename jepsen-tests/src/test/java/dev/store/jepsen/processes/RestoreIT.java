@@ -186,27 +186,27 @@ class RestoreIT {
             Await.until(Await.TIMEOUT, sighting + " among " + all, () -> all.contains(sighting));
         }
 
-        WatchListener as(String who) {
+        WatchListener as(String name) {
             return new WatchListener() {
                 @Override
                 public void onCreated(long startRevision) {
-                    all.add(who);
+                    all.add(name);
                 }
 
                 @Override
                 public void onEvents(WatchEvents events) {
                     events.events()
-                            .forEach(event -> all.add(who + " " + event.key().utf8()));
+                            .forEach(event -> all.add(name + " " + event.key().utf8()));
                 }
 
                 @Override
                 public void onSnapshotEntries(List<Entry> entries) {
-                    entries.forEach(entry -> all.add(who + " " + entry.key().utf8()));
+                    entries.forEach(entry -> all.add(name + " " + entry.key().utf8()));
                 }
 
                 @Override
                 public void onClosed(@Nullable StoreException cause) {
-                    all.add(who + " closed " + (cause == null ? "" : cause.code()));
+                    all.add(name + " closed " + (cause == null ? "" : cause.code()));
                 }
             };
         }

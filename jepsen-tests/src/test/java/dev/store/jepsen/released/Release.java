@@ -98,11 +98,11 @@ record Release(Path directory) {
     }
 
     /** Returns this release's recorded results for the commands in a file. */
-    List<CommandOutput> responses(String commands) {
-        return read(responsesTo(commands)).stream().map(CommandOutput::parse).toList();
+    List<CommandOutput> recordedOutputs(String commands) {
+        return read(outputFile(commands)).stream().map(CommandOutput::parse).toList();
     }
 
-    Path responsesTo(String commands) {
+    Path outputFile(String commands) {
         return directory.resolve(commands.replace(".txt", ".jsonl"));
     }
 

@@ -53,11 +53,11 @@ class ReleaseRecorder {
     private static void record(Release release, StoreCommand store, String commands) throws IOException {
         List<String> lines =
                 Release.type(store, commands).stream().map(CommandOutput::line).toList();
-        Files.write(release.responsesTo(commands), lines);
+        Files.write(release.outputFile(commands), lines);
     }
 
     private void recordContexts(Release release, StoreCommand store, Node node) throws IOException {
-        String token = release.responses("writes.txt").stream()
+        String token = release.recordedOutputs("writes.txt").stream()
                 .filter(response -> response.command().startsWith("token create ci "))
                 .map(response ->
                         response.output().getAsJsonObject().get("token").getAsString())

@@ -95,7 +95,7 @@ class ReleasedIT {
             node.start();
             restored.awaitReady(Await.TIMEOUT);
 
-            for (CommandOutput before : release.responses("reads.txt")) {
+            for (CommandOutput before : release.recordedOutputs("reads.txt")) {
                 if (before.command().startsWith("range") || before.command().startsWith("config list")) {
                     CommandOutput now = CommandOutput.of(store, before.command());
                     assertThat(JsonCompatibility.missingShape(before.output(), now.output()))
@@ -129,7 +129,7 @@ class ReleasedIT {
         StoreCommand launcher = Release.command(directory, node);
         InProcessCommand store = Release.inProcess(directory, node);
         List<String> differences = new ArrayList<>();
-        for (CommandOutput before : release.responses(commands)) {
+        for (CommandOutput before : release.recordedOutputs(commands)) {
             CommandOutput now = LAUNCHED.matcher(before.command()).lookingAt()
                     ? CommandOutput.of(launcher, before.command())
                     : CommandOutput.of(store, before.command());

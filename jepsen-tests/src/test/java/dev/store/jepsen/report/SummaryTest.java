@@ -12,9 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the summary of several runs, and its Markdown and JSON files. */
 public class SummaryTest {
-    private final RunRecord good = record("set", "kill", RunRecord.VALID, metrics(100, 2, "kill-all"), List.of());
-    private final RunRecord bad = record("set", "kill", RunRecord.VIOLATION, metrics(10, 1, "kill-one"), List.of());
-    private final RunRecord empty = record("bank", "none", RunRecord.INVALID, metrics(5, 1, "kill-one"), List.of());
+    private final RunRecord good = record("set", "kill", RunRecord.VALID, statistics(100, 2, "kill-all"), List.of());
+    private final RunRecord bad = record("set", "kill", RunRecord.VIOLATION, statistics(10, 1, "kill-one"), List.of());
+    private final RunRecord empty = record("bank", "none", RunRecord.INVALID, statistics(5, 1, "kill-one"), List.of());
 
     @Test
     void anInvalidRunIsExcludedFromTheTotals() {
@@ -48,7 +48,7 @@ public class SummaryTest {
                 "n2 had shut itself down: stopped with 70; replaced");
 
         Summary summary =
-                Summary.of(List.of(record("set", "corruption", RunRecord.VALID, metrics(1, 1, "flip-bytes"), log)), 0);
+                Summary.of(List.of(record("set", "corruption", RunRecord.VALID, statistics(1, 1, "flip-bytes"), log)), 0);
 
         assertThat(summary.recoveries())
                 .isEqualTo(Map.of(
@@ -60,11 +60,11 @@ public class SummaryTest {
 
     @Test
     void bothFilesHaveTheFailovers(@TempDir Path directory) throws Exception {
-        RunStatistics metrics =
+        RunStatistics statistics =
                 new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
 
         SummaryFiles.write(
-                Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, metrics, List.of())), 0), directory);
+                Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, statistics, List.of())), 0), directory);
 
         assertThat(Files.readString(directory.resolve("summary.md")))
                 .contains("| `kill-leader` | 1 | 1.50 | 1.50 | 1.50 | 0 |")
@@ -73,14 +73,14 @@ public class SummaryTest {
     }
 
     /** Returns run statistics with the given numbers of successful operations and effective faults. */
-    public static RunStatistics metrics(long ok, int bites, String fault) {
+    public static RunStatistics statistics(long ok, int effectiveFaults, String fault) {
         RunStatistics.InjectedFault strike = new RunStatistics.InjectedFault(fault, 1, 2, 0.5, true);
-        return new RunStatistics(ok, 1, 0, List.of(), java.util.Collections.nCopies(bites, strike), List.of());
+        return new RunStatistics(ok, 1, 0, List.of(), java.util.Collections.nCopies(effectiveFaults, strike), List.of());
     }
 
     /** Returns the record of a run. */
     public static RunRecord record(
-            String workload, String fault, String status, RunStatistics metrics, List<String> faults) {
-        return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, metrics);
+            String workload, String fault, String status, RunStatistics statistics, List<String> faults) {
+        return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, statistics);
     }
 }

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 class BackgroundLoadTest {
     @Test
     void runNamesTheSizeThatRepeatsIt() {
-        RunSpec cell = new RunSpec(
+        RunSpec spec = new RunSpec(
                 WorkloadKind.APPLICATION, FaultGroup.MOVE, 60, 3, 7, new BackgroundLoad(1_000, 1_000_000, 50), true);
 
-        assertThat(cell).asString().endsWith("--seed 7 --keys 1000 --state-bytes 1000000 --clients 50 --tls");
+        assertThat(spec).asString().endsWith("--seed 7 --keys 1000 --state-bytes 1000000 --clients 50 --tls");
     }
 
     @Test

@@ -31,11 +31,11 @@ class WorkloadRunIT {
             Set<Thread> before = proxies();
             Set<Thread> seen = new HashSet<>();
             for (WorkloadKind kind : WorkloadKind.values()) {
-                WorkloadRun lane = new WorkloadRun(
+                WorkloadRun workloadRun = new WorkloadRun(
                         new RunSpec(kind, FaultGroup.NONE, 1, 1, 1), cluster, new HistoryRecorder(), new Random(1));
                 seen.addAll(proxies());
 
-                lane.close();
+                workloadRun.close();
 
                 Await.until(
                         Duration.ofMinutes(1),

@@ -31,17 +31,17 @@ class SeriesTest {
     private String build = "b1";
     private boolean renew;
     private int clusters;
-    private final RunSpec cell = new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 15, 3, 7);
+    private final RunSpec spec = new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 15, 3, 7);
 
     @TempDir
     Path directory;
 
     @Test
     void validRunsAreReused() {
-        RunRecord first = series(RunRecord.VALID).runOrReuse(cell);
+        RunRecord first = series(RunRecord.VALID).runOrReuse(spec);
         Series second = series(RunRecord.INVALID);
 
-        assertThat(second.runOrReuse(cell)).isEqualTo(first);
+        assertThat(second.runOrReuse(spec)).isEqualTo(first);
         assertThat(second.finish()).isZero();
         assertThat(done).hasSize(1);
         assertThat(directory.resolve("index.html")).content().contains("set under kill");
@@ -50,9 +50,9 @@ class SeriesTest {
 
     @Test
     void aViolationIsNeverOverwrittenByARerun() {
-        series(RunRecord.VIOLATION).runOrReuse(cell);
+        series(RunRecord.VIOLATION).runOrReuse(spec);
         Series second = series(RunRecord.VALID);
-        second.runOrReuse(cell);
+        second.runOrReuse(spec);
 
         assertThat(done).hasSize(1);
         assertThat(second.finish()).isEqualTo(1);
@@ -61,15 +61,15 @@ class SeriesTest {
 
     @Test
     void anInconclusiveRunIsRepeatedAndItsFilesAreKept() {
-        series(RunRecord.INVALID).runOrReuse(cell);
-        series(RunRecord.INVALID).runOrReuse(cell);
+        series(RunRecord.INVALID).runOrReuse(spec);
+        series(RunRecord.INVALID).runOrReuse(spec);
         Series third = series(RunRecord.VALID);
-        third.runOrReuse(cell);
+        third.runOrReuse(spec);
 
         assertThat(done).hasSize(3);
-        assertThat(directory.resolve(cell.name() + ".invalid-1").resolve(RunRecord.FILE))
+        assertThat(directory.resolve(spec.name() + ".invalid-1").resolve(RunRecord.FILE))
                 .exists();
-        assertThat(directory.resolve(cell.name() + ".invalid-2").resolve(RunRecord.FILE))
+        assertThat(directory.resolve(spec.name() + ".invalid-2").resolve(RunRecord.FILE))
                 .exists();
         assertThat(third.summary().repeated()).isEqualTo(2);
         assertThat(third.finish()).isZero();
@@ -77,18 +77,18 @@ class SeriesTest {
 
     @Test
     void runsOfAnEarlierBuildAreRepeatedOnlyOnRequest() {
-        series(RunRecord.VIOLATION).runOrReuse(cell);
+        series(RunRecord.VIOLATION).runOrReuse(spec);
         build = "b2";
-        series(RunRecord.VALID).runOrReuse(cell);
+        series(RunRecord.VALID).runOrReuse(spec);
         assertThat(done).hasSize(1);
 
         renew = true;
         Series renewed = series(RunRecord.VALID);
-        renewed.runOrReuse(cell);
-        series(RunRecord.VALID).runOrReuse(cell);
+        renewed.runOrReuse(spec);
+        series(RunRecord.VALID).runOrReuse(spec);
 
         assertThat(done).hasSize(2);
-        assertThat(directory.resolve(cell.name() + ".earlier-1").resolve(RunRecord.FILE))
+        assertThat(directory.resolve(spec.name() + ".earlier-1").resolve(RunRecord.FILE))
                 .exists();
         assertThat(renewed.summary().builds()).isEqualTo(Map.of("b2", 1L));
         assertThat(renewed.finish()).isZero();
@@ -99,13 +99,13 @@ class SeriesTest {
         RunSpec second = new RunSpec(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
         series(RunRecord.VALID).runOrReuse(second);
         Matrix matrix = new Matrix(
-                List.of(List.of(cell), List.of(second)), new PrintStream(printed, true, StandardCharsets.UTF_8));
+                List.of(List.of(spec), List.of(second)), new PrintStream(printed, true, StandardCharsets.UTF_8));
 
         Series stopped = series(RunRecord.VALID);
         assertThat(matrix.run(stopped, Duration.ZERO)).isEqualTo(1);
         assertThat(stopped.summary().histories()).isEqualTo(1);
         assertThat(matrix.run(series(RunRecord.VALID), Duration.ofDays(1))).isZero();
-        assertThat(done).containsExactly(second, cell);
+        assertThat(done).containsExactly(second, spec);
         assertThat(printed.toString(StandardCharsets.UTF_8)).contains("1 of 2");
     }
 
@@ -114,8 +114,8 @@ class SeriesTest {
         RunSpec second = new RunSpec(WorkloadKind.BANK, FaultGroup.KILL, 15, 3, 7);
         RunSpec other = new RunSpec(WorkloadKind.BANK, FaultGroup.PAUSE, 15, 3, 7);
         List<List<RunSpec>> groups =
-                new MatrixPlan("full", ".*", 15, 3, 7, true, List.of(cell, other, second), true).groups();
-        assertThat(groups).containsExactly(List.of(cell, second), List.of(other));
+                new MatrixPlan("full", ".*", 15, 3, 7, true, List.of(spec, other, second), true).groups();
+        assertThat(groups).containsExactly(List.of(spec, second), List.of(other));
         Matrix matrix = new Matrix(groups, new PrintStream(printed, true, StandardCharsets.UTF_8));
 
         assertThat(matrix.run(series(RunRecord.INVALID), Duration.ofDays(1))).isZero();
@@ -128,21 +128,21 @@ class SeriesTest {
 
     @Test
     void aRunThatWasStoppedIsDoneAgain() throws Exception {
-        Path place = directory.resolve(cell.name());
+        Path place = directory.resolve(spec.name());
         Files.createDirectories(place);
         Files.writeString(place.resolve("history.edn"), "");
         Series series = series(RunRecord.VALID);
-        series.runOrReuse(cell);
+        series.runOrReuse(spec);
 
         assertThat(done).hasSize(1);
-        assertThat(directory.resolve(cell.name() + ".stopped-1").resolve("history.edn"))
+        assertThat(directory.resolve(spec.name() + ".stopped-1").resolve("history.edn"))
                 .exists();
         assertThat(series.summary().repeated()).isZero();
     }
 
     @Test
     void aRunWithAnotherDurationIsNotReused() {
-        series(RunRecord.VALID).runOrReuse(cell);
+        series(RunRecord.VALID).runOrReuse(spec);
 
         assertThatThrownBy(() ->
                         series(RunRecord.VALID).runOrReuse(new RunSpec(WorkloadKind.SET, FaultGroup.KILL, 20, 3, 7)))
@@ -178,7 +178,7 @@ class SeriesTest {
 
     @Test
     void plansAreReadAsTheyWereWritten() {
-        MatrixPlan matrix = new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false);
+        MatrixPlan matrix = new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(spec), false);
         CampaignPlan campaign = new CampaignPlan(
                 WorkloadKind.SET, FaultGroup.POWER_ALL, 30, 60, 5, 7, false, new BackgroundLoad(9, 99, 3), true);
         matrix.save(directory);
@@ -190,14 +190,14 @@ class SeriesTest {
 
     @Test
     void planThatWasWrittenBeforeThereWereSizesHasNone() throws Exception {
-        new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(cell), false).save(directory);
+        new MatrixPlan("quick", ".*", 15, 3, 7, true, List.of(spec), false).save(directory);
         Path file = directory.resolve(MatrixPlan.FILE);
         String now = Files.readString(file);
         String old = now.replaceAll("(?s),\\s*\"size\"\\s*:\\s*\\{[^}]*}", "");
         assertThat(old).isNotEqualTo(now).doesNotContain("size");
         Files.writeString(file, old);
 
-        assertThat(MatrixPlan.of(directory).cells()).containsExactly(cell);
+        assertThat(MatrixPlan.of(directory).cells()).containsExactly(spec);
     }
 
     @Test
@@ -232,8 +232,8 @@ class SeriesTest {
                 new PrintStream(printed, true, StandardCharsets.UTF_8));
     }
 
-    private RunRecord run(RunSpec cell, String status) {
-        RunStatistics counted = SummaryTest.metrics(100, 2, "kill-leader");
+    private RunRecord run(RunSpec spec, String status) {
+        RunStatistics counted = SummaryTest.statistics(100, 2, "kill-leader");
         RunStatistics metrics = new RunStatistics(
                 counted.ok(),
                 counted.failed(),
@@ -242,9 +242,9 @@ class SeriesTest {
                 counted.strikes(),
                 List.of(new Failover("kill-leader", 1.25), new Failover("kill-leader", null)));
         return new RunRecord(
-                cell.workload().cliName(),
-                cell.faults().cliName(),
-                cell.toString(),
+                spec.workload().cliName(),
+                spec.faults().cliName(),
+                spec.toString(),
                 build,
                 status,
                 0,

@@ -5,25 +5,25 @@ import dev.store.api.v1.ReadOptions;
 
 /** The context of a view of the client: the shared connection, the view's settings, and its namespace's session. */
 final class CallScope {
-    final ClientContext connection;
+    final ClientContext context;
     final CallSettings settings;
-    final RevisionTracker session;
+    final RevisionTracker revisionTracker;
 
-    CallScope(ClientContext connection, CallSettings settings) {
-        this(connection, settings, connection.session(settings.namespace()));
+    CallScope(ClientContext context, CallSettings settings) {
+        this(context, settings, context.session(settings.namespace()));
     }
 
-    private CallScope(ClientContext connection, CallSettings settings, RevisionTracker session) {
-        this.connection = connection;
+    private CallScope(ClientContext context, CallSettings settings, RevisionTracker revisionTracker) {
+        this.context = context;
         this.settings = settings;
-        this.session = session;
+        this.revisionTracker = revisionTracker;
     }
 
     /** Returns a scope with other settings. It keeps the session if the namespace is the same. */
     CallScope with(CallSettings changed) {
         return changed.namespace().equals(settings.namespace())
-                ? new CallScope(connection, changed, session)
-                : new CallScope(connection, changed);
+                ? new CallScope(context, changed, revisionTracker)
+                : new CallScope(context, changed);
     }
 
     String namespace() {
@@ -34,7 +34,7 @@ final class CallScope {
     ReadOptions read(long revision) {
         long atLeast = settings.atLeast();
         if (settings.serializable() && settings.readYourWrites()) {
-            long floor = session.floor();
+            long floor = revisionTracker.floor();
             // A read at an old revision needs a member that has reached that one, not the newest seen.
             atLeast = Math.max(atLeast, revision > 0 ? Math.min(revision, floor) : floor);
         }

@@ -39,7 +39,7 @@ public final class Calls {
 
     /** The identity of this client as a caller of services; see {@link StoreClientBuilder#caller}. */
     public ConfigInstance caller() {
-        return scope.connection.caller();
+        return scope.context.caller();
     }
 
     /** Returns a view with another timeout: more than 0, at most 5 minutes. */
@@ -54,19 +54,19 @@ public final class Calls {
 
     /** The executor for listeners, which may block. */
     public Executor workers() {
-        return scope.connection.workers();
+        return scope.context.workers();
     }
 
     /**
      * The executor that completes the futures of long-running calls. It uses the application's executor, if one is set.
      */
     public Executor completions() {
-        return completion -> scope.connection.complete(completion, scope.settings.timeoutNanos());
+        return completion -> scope.context.complete(completion, scope.settings.timeoutNanos());
     }
 
     /** Whether the client is closed. Actions scheduled with {@link #after} then run immediately. */
     public boolean closed() {
-        return scope.connection.closed();
+        return scope.context.closed();
     }
 
     /**
@@ -75,7 +75,7 @@ public final class Calls {
      * @return a handle that cancels the action
      */
     public Runnable after(Duration delay, Runnable action) {
-        return scope.connection.timer().after(delay.toNanos(), action)::cancel;
+        return scope.context.timer().after(delay.toNanos(), action)::cancel;
     }
 
     /**
@@ -84,17 +84,17 @@ public final class Calls {
      * @param type the key under which the object is stored
      */
     public <T> T shared(Class<T> type, Function<Calls, T> make) {
-        return type.cast(scope.connection.part(type.getName() + " " + scope.namespace(), () -> make.apply(this)));
+        return type.cast(scope.context.part(type.getName() + " " + scope.namespace(), () -> make.apply(this)));
     }
 
     /** The highest revision that this client has seen in any response or stream; 0 before the first. */
     public long seen() {
-        return scope.session.floor();
+        return scope.revisionTracker.floor();
     }
 
     /** Records a revision seen on a stream, so that later reads are monotonic. */
     public void saw(long revision) {
-        scope.session.saw(revision);
+        scope.revisionTracker.saw(revision);
     }
 
     /** Sends a read or another idempotent call, which is retried regardless of the outcome of earlier attempts. */
@@ -140,7 +140,7 @@ public final class Calls {
 
             @Override
             R toResult(R response) {
-                scope.session.saw(header(response).getRevision());
+                scope.revisionTracker.saw(header(response).getRevision());
                 return response;
             }
         }.start();
@@ -179,7 +179,7 @@ public final class Calls {
 
     /** Opens a stream to the preferred member. The stream has no deadline. */
     public <Q, R> Stream<Q> stream(MethodDescriptor<Q, R> method, StreamListener<R> listener) {
-        Endpoint endpoint = scope.connection.endpoints().pick(null);
+        Endpoint endpoint = scope.context.endpoints().pick(null);
         OpenStream<Q, R> stream = new OpenStream<>(endpoint, method, listener);
         stream.open();
         return stream;

@@ -108,9 +108,9 @@ public final class ClusterClient {
                 }
             }
             if (!addresses.isEmpty()) {
-                scope.connection.endpoints().replace(EndpointParser.parse(String.join(",", addresses)));
+                scope.context.endpoints().replace(EndpointParser.parse(String.join(",", addresses)));
             }
-            return scope.connection.endpoints().addresses();
+            return scope.context.endpoints().addresses();
         });
     }
 

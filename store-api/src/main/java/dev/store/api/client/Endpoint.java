@@ -13,16 +13,16 @@ final class Endpoint {
     private static final long CONNECTING_NANOS = 4_000_000_000L;
 
     private final String address;
-    private final ChannelFactory maker;
+    private final ChannelFactory channelFactory;
     private volatile @Nullable ManagedChannel channel;
     private long openedNanos;
     private volatile int failures;
     private volatile long avoidUntilNanos;
     private volatile boolean closed;
 
-    Endpoint(String address, ChannelFactory maker) {
+    Endpoint(String address, ChannelFactory channelFactory) {
         this.address = address;
-        this.maker = maker;
+        this.channelFactory = channelFactory;
     }
 
     String address() {
@@ -38,7 +38,7 @@ final class Endpoint {
     private synchronized ManagedChannel open() {
         ManagedChannel open = channel;
         if (open == null) {
-            open = maker.make(address);
+            open = channelFactory.make(address);
             openedNanos = System.nanoTime();
             channel = open;
             if (closed) {
@@ -64,7 +64,7 @@ final class Endpoint {
     }
 
     void succeeded() {
-        maker.coldStart().end();
+        channelFactory.coldStart().end();
         if (failures != 0) {
             failures = 0;
         }
@@ -95,14 +95,14 @@ final class Endpoint {
      */
     private boolean isStillConnecting(ManagedChannel used) {
         return (System.nanoTime() - openedNanos < CONNECTING_NANOS
-                        || maker.coldStart().isActive())
+                        || channelFactory.coldStart().isActive())
                 && used.getState(false) == ConnectivityState.CONNECTING;
     }
 
     /** Whether the member may be unreachable only because this process is still starting up. */
     boolean needsMoreTime() {
         ManagedChannel open = channel;
-        return open != null && maker.coldStart().isActive() && open.getState(false) == ConnectivityState.CONNECTING;
+        return open != null && channelFactory.coldStart().isActive() && open.getState(false) == ConnectivityState.CONNECTING;
     }
 
     private void penalize() {

@@ -18,7 +18,7 @@ final class Endpoints {
     private static final long SHORTEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long LONGEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(30);
 
-    private final ChannelFactory maker;
+    private final ChannelFactory channelFactory;
     private final boolean shuffled;
     private final List<Endpoint> others = new ArrayList<>(0);
     private volatile List<Endpoint> all;
@@ -31,13 +31,13 @@ final class Endpoints {
      *
      * @param shuffled true to choose members at random, false to try them in list order
      */
-    Endpoints(List<String> addresses, ChannelFactory maker, boolean shuffled) {
-        this.maker = maker;
+    Endpoints(List<String> addresses, ChannelFactory channelFactory, boolean shuffled) {
+        this.channelFactory = channelFactory;
         this.shuffled = shuffled;
         scheduleRebalance(System.nanoTime());
         List<Endpoint> list = new ArrayList<>(addresses.size());
         for (String address : addresses) {
-            list.add(new Endpoint(address, maker));
+            list.add(new Endpoint(address, channelFactory));
         }
         this.all = list;
         // Clients that have the same list must not all start with the same member.
@@ -82,14 +82,14 @@ final class Endpoints {
         return pickOther(failed == null ? List.of() : List.of(failed));
     }
 
-    /** The member to try next, other than those in {@code asked} if possible. */
-    Endpoint pickOther(Collection<Endpoint> asked) {
+    /** The member to try next, other than those in {@code tried} if possible. */
+    Endpoint pickOther(Collection<Endpoint> tried) {
         List<Endpoint> list = all;
         int start = preferred % list.size();
         long now = System.nanoTime();
         Endpoint present = list.get(start);
         boolean moves = shuffled && list.size() > 1 && now - rebalanceAtNanos >= 0;
-        if (!moves && !present.avoided(now) && !asked.contains(present)) {
+        if (!moves && !present.avoided(now) && !tried.contains(present)) {
             return present;
         }
         List<Integer> usable = new ArrayList<>(list.size());
@@ -97,7 +97,7 @@ final class Endpoints {
         for (int i = 0; i < list.size(); i++) {
             int place = (start + i) % list.size();
             Endpoint candidate = list.get(place);
-            if (asked.contains(candidate)) {
+            if (tried.contains(candidate)) {
                 continue;
             }
             if (!candidate.avoided(now)) {
@@ -127,7 +127,7 @@ final class Endpoints {
                 return endpoint;
             }
         }
-        Endpoint endpoint = new Endpoint(address, maker);
+        Endpoint endpoint = new Endpoint(address, channelFactory);
         others.add(endpoint);
         if (closed) {
             endpoint.close();
@@ -148,7 +148,7 @@ final class Endpoints {
                         kept = endpoint;
                     }
                 }
-                Endpoint endpoint = kept != null ? kept : new Endpoint(address, maker);
+                Endpoint endpoint = kept != null ? kept : new Endpoint(address, channelFactory);
                 gone.remove(endpoint);
                 list.add(endpoint);
             }

@@ -66,15 +66,15 @@ public final class LeaseClient {
      * complete the future first, by cancelling it or with {@code orTimeout}, the lease is revoked.
      */
     public CompletableFuture<Lease> open(Duration ttl) {
-        CompletableFuture<Lease> asked = new CompletableFuture<>();
+        CompletableFuture<Lease> result = new CompletableFuture<>();
         var unused = grantAndKeep(ttl).whenComplete((lease, failure) -> {
             if (failure != null) {
-                asked.completeExceptionally(failure);
-            } else if (!asked.complete(lease)) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(lease)) {
                 var unusedToo = lease.revoke();
             }
         });
-        return asked;
+        return result;
     }
 
     private CompletableFuture<Lease> grantAndKeep(Duration ttl) {
@@ -86,7 +86,7 @@ public final class LeaseClient {
                 return keepAlive(grant.id());
             }
             RenewedLease lease = new RenewedLease(scope, grant.id(), ttlNanos, sentNanos).granted();
-            scope.connection.keepAlives().add(lease);
+            scope.context.keepAlives().add(lease);
             return lease.first();
         });
     }
@@ -97,14 +97,14 @@ public final class LeaseClient {
      */
     public CompletableFuture<Lease> keepAlive(long id) {
         RenewedLease lease = new RenewedLease(scope, id);
-        scope.connection.keepAlives().add(lease);
-        CompletableFuture<Lease> asked = lease.first().copy();
-        var unused = asked.whenComplete((kept, failure) -> {
+        scope.context.keepAlives().add(lease);
+        CompletableFuture<Lease> result = lease.first().copy();
+        var unused = result.whenComplete((kept, failure) -> {
             if (failure != null) {
                 lease.letGo();
             }
         });
-        return asked;
+        return result;
     }
 
     /** Revokes a lease and deletes its keys, all at one revision. */

@@ -34,7 +34,7 @@ final class LeaseRenewer {
     /** One keepalive message in flight, with its lease handles by id. */
     private record Batch(KeepAliveStream on, Map<Long, List<RenewedLease>> leases, long sentNanos) {}
 
-    private final ClientContext connection;
+    private final ClientContext clientContext;
     private final SynchronizationContext context;
     private final Set<RenewedLease> kept = new LinkedHashSet<>();
     private final List<Batch> inFlight = new ArrayList<>();
@@ -53,8 +53,8 @@ final class LeaseRenewer {
     private int failures;
     private boolean closed;
 
-    LeaseRenewer(ClientContext connection) {
-        this.connection = connection;
+    LeaseRenewer(ClientContext clientContext) {
+        this.clientContext = clientContext;
         this.context = new SynchronizationContext((thread, failure) -> loseAll(GrpcErrors.fromGrpc(failure)));
     }
 
@@ -110,7 +110,7 @@ final class LeaseRenewer {
             paused = false;
             renew(now);
         }
-        wake = connection.timer().after(nextNanos(now) - now, () -> context.execute(this::tick));
+        wake = clientContext.timer().after(nextNanos(now) - now, () -> context.execute(this::tick));
     }
 
     private @Nullable Batch oldestOn(KeepAliveStream open) {
@@ -131,7 +131,7 @@ final class LeaseRenewer {
                 ErrorCode.DEADLINE_EXCEEDED,
                 hung.endpoint().address() + ": no response to a keepalive within " + hedgeDelayNanos() / 1_000_000
                         + " ms");
-        if (connection.endpoints().size() == 1) {
+        if (clientContext.endpoints().size() == 1) {
             hung.close();
             ended(hung, cause);
             return;
@@ -180,13 +180,13 @@ final class LeaseRenewer {
 
     /** Picks a member with no keepalive in flight or, if there is none, any member but the last one that failed. */
     private Endpoint next() {
-        Set<Endpoint> asked = new LinkedHashSet<>();
-        slow.forEach(late -> asked.add(late.endpoint()));
+        Set<Endpoint> tried = new LinkedHashSet<>();
+        slow.forEach(late -> tried.add(late.endpoint()));
         if (failed != null) {
-            asked.add(failed);
+            tried.add(failed);
         }
-        Endpoints endpoints = connection.endpoints();
-        return asked.size() < endpoints.size() ? endpoints.pickOther(asked) : endpoints.pick(failed);
+        Endpoints endpoints = clientContext.endpoints();
+        return tried.size() < endpoints.size() ? endpoints.pickOther(tried) : endpoints.pick(failed);
     }
 
     private void send(String namespace, Map<Long, List<RenewedLease>> leases, long now) {
@@ -248,7 +248,7 @@ final class LeaseRenewer {
      * respond late.
      */
     private long hedgeDelayNanos() {
-        int members = Math.min(MEMBERS_IN_TURN, connection.endpoints().size());
+        int members = Math.min(MEMBERS_IN_TURN, clientContext.endpoints().size());
         return members == 1
                 ? thirdOfTtlNanos()
                 : Math.max(MIN_HEDGE_DELAY_NANOS, (long) (thirdOfTtlNanos() * jitter / members));
@@ -362,7 +362,7 @@ final class LeaseRenewer {
         failed = from.endpoint();
         lastFailure = cause;
         failures++;
-        int members = connection.endpoints().size();
+        int members = clientContext.endpoints().size();
         boolean other = members > 1 && failures < members;
         pausedUntilNanos = other ? now : now + BACKOFF.pauseNanos(failures);
         paused = true;

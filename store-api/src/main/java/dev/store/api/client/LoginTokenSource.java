@@ -78,10 +78,10 @@ final class LoginTokenSource implements TokenSource {
 
     private void onResponse(@Nullable LoginResponse response, @Nullable Throwable failure) {
         StoreException no = failure == null ? null : GrpcErrors.fromGrpc(failure);
-        List<Callback> told;
+        List<Callback> toNotify;
         synchronized (this) {
             inFlight = false;
-            told = List.copyOf(waiting);
+            toNotify = List.copyOf(waiting);
             waiting.clear();
             long now = nanoClock.getAsLong();
             if (response != null) {
@@ -91,7 +91,7 @@ final class LoginTokenSource implements TokenSource {
                 refusalEndsNanos = now + pauseNanos(no);
             }
         }
-        for (Callback taker : told) {
+        for (Callback taker : toNotify) {
             if (response != null) {
                 taker.token(response.getToken());
             } else if (no != null) {

@@ -33,7 +33,7 @@ public final class MaintenanceClient {
 
     /** Returns the status and metrics of the member at {@code host:port}, without retries or failover. */
     public CompletableFuture<MemberStatus> status(String endpoint) {
-        return status(RetryPolicy.NEVER, scope.connection.endpoints().at(checked(endpoint)));
+        return status(RetryPolicy.NEVER, scope.context.endpoints().at(checked(endpoint)));
     }
 
     private CompletableFuture<MemberStatus> status(RetryPolicy retry, @Nullable Endpoint endpoint) {
@@ -53,7 +53,7 @@ public final class MaintenanceClient {
 
     /** Hash of all entries of the member at {@code host:port}; revision 0 means its current one. */
     public CompletableFuture<HashAnswer> hash(String endpoint, long revision) {
-        Endpoint member = scope.connection.endpoints().at(checked(endpoint));
+        Endpoint member = scope.context.endpoints().at(checked(endpoint));
         return new RetryingCall<HashRequest, HashResponse, HashAnswer>(
                 scope, MaintenanceGrpc.getHashMethod(), RetryPolicy.NEVER, member) {
             @Override
@@ -88,7 +88,7 @@ public final class MaintenanceClient {
      * @param progress called periodically with the number of bytes written
      */
     public CompletableFuture<SnapshotReceipt> snapshot(Path target, LongConsumer progress) {
-        return CompletableFuture.supplyAsync(() -> download(target, progress, false), scope.connection.workers());
+        return CompletableFuture.supplyAsync(() -> download(target, progress, false), scope.context.workers());
     }
 
     /**
@@ -108,11 +108,11 @@ public final class MaintenanceClient {
                         return download(target, bytes -> {}, true);
                     }
                 },
-                scope.connection.workers());
+                scope.context.workers());
     }
 
     private SnapshotReceipt download(Path target, LongConsumer progress, boolean mayBeBehind) {
-        Endpoints endpoints = scope.connection.endpoints();
+        Endpoints endpoints = scope.context.endpoints();
         Endpoint endpoint = endpoints.pick(null);
         for (int attempts = 1; ; attempts++) {
             try {

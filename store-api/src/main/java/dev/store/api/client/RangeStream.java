@@ -56,7 +56,7 @@ final class RangeStream implements EntryStream {
 
     @Override
     public CompletableFuture<List<Entry>> next() {
-        Pull asked = new Pull();
+        Pull newPull = new Pull();
         Attempt open;
         synchronized (this) {
             if (pull != null) {
@@ -70,16 +70,16 @@ final class RangeStream implements EntryStream {
                 ended = true;
                 return CompletableFuture.completedFuture(List.of());
             }
-            pull = asked;
+            pull = newPull;
             open = attempt;
         }
-        asked.timeout = scope.connection.timer().after(scope.settings.timeoutNanos(), () -> timedOut(asked));
+        newPull.timeout = scope.context.timer().after(scope.settings.timeoutNanos(), () -> timedOut(newPull));
         if (open == null) {
             open();
         } else {
             open.call.request(1);
         }
-        return asked;
+        return newPull;
     }
 
     private boolean exhausted() {
@@ -91,11 +91,11 @@ final class RangeStream implements EntryStream {
             if (pull == null || ended) {
                 return;
             }
-            if (scope.connection.closed()) {
+            if (scope.context.closed()) {
                 finish(null, new StoreException(ErrorCode.CANCELED, "client: closed (expected: open)"));
                 return;
             }
-            Attempt opened = new Attempt(scope.connection.endpoints().pick(failed));
+            Attempt opened = new Attempt(scope.context.endpoints().pick(failed));
             attempt = opened;
             // Hold the lock, so that the call cannot be cancelled between these steps.
             opened.call.start(opened, new Metadata());
@@ -125,13 +125,13 @@ final class RangeStream implements EntryStream {
 
     private void received(Attempt from, RangeChunk chunk) {
         List<Entry> entries = Entry.listOf(chunk.getEntriesList());
-        Pull answered;
+        Pull completed;
         synchronized (this) {
             if (from != attempt) {
                 return;
             }
             revision = chunk.getHeader().getRevision();
-            scope.session.saw(revision);
+            scope.revisionTracker.saw(revision);
             from.count += entries.size();
             given += entries.size();
             from.total = chunk.hasTotal() ? chunk.getTotal() : from.total;
@@ -139,14 +139,14 @@ final class RangeStream implements EntryStream {
             failed = null;
             if (!entries.isEmpty()) {
                 lastKey = chunk.getEntries(chunk.getEntriesCount() - 1).getKey();
-                answered = pull;
+                completed = pull;
                 pull = null;
             } else {
-                answered = null;
+                completed = null;
             }
         }
-        if (answered != null) {
-            answered.response(entries);
+        if (completed != null) {
+            completed.deliver(entries);
         } else {
             from.call.request(1);
         }
@@ -186,7 +186,7 @@ final class RangeStream implements EntryStream {
             }
             pull.last = error;
         }
-        scope.connection.timer().after(BACKOFF.pauseNanos(failures), this::open);
+        scope.context.timer().after(BACKOFF.pauseNanos(failures), this::open);
     }
 
     /** Closes the stream and completes the pending request, outside the lock. */
@@ -197,10 +197,10 @@ final class RangeStream implements EntryStream {
         Pull waiting = pull;
         pull = null;
         if (waiting != null) {
-            scope.connection.complete(
+            scope.context.complete(
                     () -> {
                         if (error == null) {
-                            waiting.response(entries == null ? List.of() : entries);
+                            waiting.deliver(entries == null ? List.of() : entries);
                         } else {
                             waiting.fail(error);
                         }
@@ -209,15 +209,15 @@ final class RangeStream implements EntryStream {
         }
     }
 
-    private void timedOut(Pull asked) {
+    private void timedOut(Pull newPull) {
         Attempt hung;
         synchronized (this) {
-            if (pull != asked) {
+            if (pull != newPull) {
                 return;
             }
             hung = attempt;
             attempt = null;
-            StoreException last = asked.last;
+            StoreException last = newPull.last;
             finish(
                     null,
                     new StoreException(
@@ -258,7 +258,7 @@ final class RangeStream implements EntryStream {
         private Timer.@Nullable Task timeout;
         private @Nullable StoreException last;
 
-        private void response(List<Entry> entries) {
+        private void deliver(List<Entry> entries) {
             cancelTimeout();
             complete(entries);
         }

@@ -86,7 +86,7 @@ final class RenewedLease implements Lease {
         expiresNanos = sentNanos + newTtlNanos;
         dueNanos = sentNanos + intervalNanos(newTtlNanos);
         if (!first.isDone()) {
-            scope.connection.complete(() -> first.complete(this), scope.settings.timeoutNanos());
+            scope.context.complete(() -> first.complete(this), scope.settings.timeoutNanos());
         }
     }
 
@@ -94,7 +94,7 @@ final class RenewedLease implements Lease {
         if (!over) {
             over = true;
             // Use another thread: callbacks on these futures may block, and the other leases must still be renewed.
-            scope.connection.complete(
+            scope.context.complete(
                     () -> {
                         if (!first.completeExceptionally(cause)) {
                             lost.complete(cause);
@@ -127,7 +127,7 @@ final class RenewedLease implements Lease {
     @Override
     public void letGo() {
         over = true;
-        scope.connection.keepAlives().remove(this);
+        scope.context.keepAlives().remove(this);
     }
 
     @Override

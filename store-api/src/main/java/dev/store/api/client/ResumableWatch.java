@@ -27,7 +27,7 @@ final class ResumableWatch implements Watch {
     private boolean created;
     private boolean interrupted;
     private boolean slow;
-    private boolean progressAsked;
+    private boolean progressRequested;
     private boolean ended;
 
     ResumableWatch(WatchPlan plan, WatchListener listener, WatchStreams streams) {
@@ -58,8 +58,8 @@ final class ResumableWatch implements Watch {
         return delivery.delivered();
     }
 
-    boolean on(WatchStream asked) {
-        return stream == asked;
+    boolean on(WatchStream candidate) {
+        return stream == candidate;
     }
 
     void attach(WatchStream to, long id) {
@@ -70,8 +70,8 @@ final class ResumableWatch implements Watch {
                 WatchRequest.newBuilder()
                         .setCreate(position.attach(plan.create(), id))
                         .build());
-        if (progressAsked) {
-            to.askProgress(id);
+        if (progressRequested) {
+            to.requestProgress(id);
         }
     }
 
@@ -150,7 +150,7 @@ final class ResumableWatch implements Watch {
             if (!position.progress(response.getRevision())) {
                 return null;
             }
-            progressAsked = false;
+            progressRequested = false;
             return () -> {
                 plan.session().saw(response.getRevision());
                 listener.onProgress(response.getRevision());
@@ -247,9 +247,9 @@ final class ResumableWatch implements Watch {
     @Override
     public void requestProgress() {
         streams.context().execute(() -> {
-            progressAsked = true;
+            progressRequested = true;
             if (stream != null) {
-                stream.askProgress(watchId);
+                stream.requestProgress(watchId);
             }
         });
     }

@@ -67,7 +67,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
         this.retry = retry;
         this.pinned = pinned;
         // Capture the trace context on the caller's thread, because attempts may run on other threads.
-        TraceContext context = scope.connection.trace();
+        TraceContext context = scope.context.trace();
         this.trace = context == null ? null : context.now();
         this.deadlineNanos = System.nanoTime() + scope.settings.timeoutNanos();
     }
@@ -87,7 +87,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     /** Starts the first attempt. */
     final RetryingCall<Q, R, T> start() {
         if (retry == RetryPolicy.EXACTLY_ONCE) {
-            if (scope.connection.operations().begin(this)) {
+            if (scope.context.operations().begin(this)) {
                 if (operation == null) {
                     scheduleQueueTimeout();
                 }
@@ -118,8 +118,8 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
 
     /** Applies the call's timeout to a write that is still waiting for a sequence number. */
     private void scheduleQueueTimeout() {
-        scope.connection.timer().after(deadlineNanos - System.nanoTime(), () -> {
-            if (scope.connection.operations().withdraw(this)) {
+        scope.context.timer().after(deadlineNanos - System.nanoTime(), () -> {
+            if (scope.context.operations().withdraw(this)) {
                 fail(overloaded("waited: " + TimeUnit.NANOSECONDS.toMillis(scope.settings.timeoutNanos()) + " ms"));
             }
         });
@@ -143,7 +143,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
 
     private void attempt() {
         long remaining = deadlineNanos - System.nanoTime();
-        if (scope.connection.closed()) {
+        if (scope.context.closed()) {
             end();
             fail(maybeApplied ? unknown(closed()) : closed());
             return;
@@ -177,8 +177,8 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     /** Only a write that can be retried safely may move the client to another member. */
     private Endpoint first() {
         return retry == RetryPolicy.EXACTLY_ONCE
-                ? scope.connection.pickForWrite()
-                : scope.connection.endpoints().pick(null);
+                ? scope.context.pickForWrite()
+                : scope.context.endpoints().pick(null);
     }
 
     private Metadata headers() {
@@ -191,7 +191,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
 
     /** The timeout of one attempt. It leaves time to try other members, in case this one hangs. */
     private long attemptNanos(long remaining) {
-        int members = Math.min(3, scope.connection.endpoints().size());
+        int members = Math.min(3, scope.context.endpoints().size());
         if (pinned != null || members == 1 || !retry.splitsTime()) {
             return remaining;
         }
@@ -200,7 +200,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
 
     private void failed(StoreException error, Endpoint endpoint) {
         ErrorCode code = error.code();
-        if (scope.connection.closed() && (code == ErrorCode.CONNECTION_LOST || code == ErrorCode.UNREACHABLE)) {
+        if (scope.context.closed() && (code == ErrorCode.CONNECTION_LOST || code == ErrorCode.UNREACHABLE)) {
             end();
             fail(closed());
             return;
@@ -211,26 +211,26 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
             deadlineNanos += scope.settings.timeoutNanos();
             remaining += scope.settings.timeoutNanos();
         }
-        boolean again = retry.retries(code) && remaining > 0 && !isDone() && !scope.connection.closed();
+        boolean again = retry.retries(code) && remaining > 0 && !isDone() && !scope.context.closed();
         if (code == ErrorCode.UNREACHABLE) {
             unreachable++;
-            again &= !(scope.connection.failFast()
+            again &= !(scope.context.failFast()
                     && unreachable == attempts
-                    && attempts >= scope.connection.endpoints().size());
+                    && attempts >= scope.context.endpoints().size());
         }
         if (code != ErrorCode.DEADLINE_EXCEEDED) {
             lastMemberError = error;
         }
         if (again) {
             maybeApplied |= retry.mutates() && code.outcome() == ErrorCode.Outcome.UNKNOWN;
-            next = scope.connection.endpoints().pick(endpoint);
+            next = scope.context.endpoints().pick(endpoint);
             long pause = Math.max(pauseNanos(code, endpoint), retryAfterNanos(error));
             if (pause == 0) {
                 attempt();
                 return;
             }
             if (pause + MIN_REMAINING_NANOS < remaining) {
-                scope.connection.timer().after(pause, this);
+                scope.context.timer().after(pause, this);
                 return;
             }
         }
@@ -240,14 +240,14 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
 
     /** Whether to extend the deadline once, so that the first call of a slowly starting process does not fail. */
     private boolean mayBeProlonged(ErrorCode code, Endpoint endpoint) {
-        return code == ErrorCode.UNREACHABLE && !prolonged && !scope.connection.failFast() && endpoint.needsMoreTime();
+        return code == ErrorCode.UNREACHABLE && !prolonged && !scope.context.failFast() && endpoint.needsMoreTime();
     }
 
     /**
      * The delay before the next attempt: none for the first try of each other healthy member, then exponential backoff.
      */
     private long pauseNanos(ErrorCode code, Endpoint failed) {
-        int members = scope.connection.endpoints().size();
+        int members = scope.context.endpoints().size();
         boolean other = next != failed && next != null && !next.avoided(System.nanoTime());
         if (other && attempts < members && code != ErrorCode.OVERLOADED) {
             return 0;
@@ -353,7 +353,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     private void end() {
         OperationId number = operation;
         if (number != null && ended.compareAndSet(false, true)) {
-            scope.connection.operations().end(number);
+            scope.context.operations().end(number);
         }
     }
 
@@ -366,10 +366,10 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     }
 
     private void finish(Runnable completion) {
-        if (scope.connection.callbacks() == null) {
+        if (scope.context.callbacks() == null) {
             completion.run();
         } else {
-            scope.connection.complete(completion, deadlineNanos - System.nanoTime());
+            scope.context.complete(completion, deadlineNanos - System.nanoTime());
         }
     }
 
@@ -423,7 +423,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
             endpoint.succeeded();
             ResponseHeader header = retry == RetryPolicy.EXACTLY_ONCE ? header(message) : null;
             if (header != null) {
-                scope.connection.writeRouter().acknowledged(endpoint, header);
+                scope.context.writeRouter().acknowledged(endpoint, header);
             }
             end();
             T value;
@@ -434,7 +434,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
                 return;
             }
             if (value instanceof Versioned versioned) {
-                scope.session.saw(versioned.header());
+                scope.revisionTracker.saw(versioned.header());
             }
             succeed(value);
         }

@@ -121,18 +121,18 @@ public final class StoreClient implements AutoCloseable {
 
     /** The highest revision that this client has seen in a response or event of this namespace; 0 before the first. */
     public long lastRevision() {
-        return scope.session.floor();
+        return scope.revisionTracker.floor();
     }
 
     /** The endpoints of the members that the client uses. */
     public List<String> endpoints() {
-        return scope.connection.endpoints().addresses();
+        return scope.context.endpoints().addresses();
     }
 
     /** Closes the connections, which all views of this client share. Calls in flight fail with CANCELED. */
     @Override
     public void close() {
-        scope.connection.close();
+        scope.context.close();
     }
 
     static String checkedNamespace(String namespace) {

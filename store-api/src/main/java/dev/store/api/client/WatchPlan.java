@@ -118,10 +118,10 @@ public final class WatchPlan {
 
     /** Starts the watch. It resumes after failures, until it is closed or gets a permanent error. */
     public Watch start(WatchListener listener) {
-        WatchStreams streams = scope.connection.watches();
-        ResumableWatch watching = new ResumableWatch(this, Objects.requireNonNull(listener, "listener"), streams);
-        streams.add(watching);
-        return watching;
+        WatchStreams streams = scope.context.watches();
+        ResumableWatch watch = new ResumableWatch(this, Objects.requireNonNull(listener, "listener"), streams);
+        streams.add(watch);
+        return watch;
     }
 
     WatchCreate create() {
@@ -137,7 +137,7 @@ public final class WatchPlan {
     }
 
     RevisionTracker session() {
-        return scope.session;
+        return scope.revisionTracker;
     }
 
     @Nullable

@@ -69,8 +69,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         return watches.size();
     }
 
-    void create(ResumableWatch watching, WatchRequest request) {
-        watches.put(request.getCreate().getWatchId(), watching);
+    void create(ResumableWatch watch, WatchRequest request) {
+        watches.put(request.getCreate().getWatchId(), watch);
         send(request);
     }
 
@@ -86,7 +86,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         watches.remove(watchId);
     }
 
-    void askProgress(long watchId) {
+    void requestProgress(long watchId) {
         send(WatchRequest.newBuilder()
                 .setProgress(WatchProgressRequest.newBuilder().setWatchId(watchId))
                 .build());
@@ -119,9 +119,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     /** The watch with the most undelivered responses. */
     private @Nullable ResumableWatch slowest() {
         @Nullable ResumableWatch slowest = null;
-        for (ResumableWatch watching : watches.values()) {
-            if (slowest == null || watching.waiting() > slowest.waiting()) {
-                slowest = watching;
+        for (ResumableWatch watch : watches.values()) {
+            if (slowest == null || watch.waiting() > slowest.waiting()) {
+                slowest = watch;
             }
         }
         return slowest;
@@ -142,11 +142,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         if (!closed) {
             streams.alive(this);
         }
-        ResumableWatch watching = closed ? null : watches.get(response.getWatchId());
-        if (watching == null) {
+        ResumableWatch watch = closed ? null : watches.get(response.getWatchId());
+        if (watch == null) {
             returnCredit(); // The watch has left this stream.
         } else {
-            watching.received(response, this);
+            watch.received(response, this);
         }
         // A watch may block a dedicated stream indefinitely.
         if (full() && !dedicated && !checking && !closed && watches.size() > 1) {

@@ -31,7 +31,7 @@ final class WatchStreams {
     /** How long a watch that used to work retries after UNAUTHENTICATED, because a token rotation may be late. */
     private static final long NEW_TOKEN_NANOS = 60_000_000_000L;
 
-    private final ClientContext connection;
+    private final ClientContext clientContext;
     private final SynchronizationContext context;
     private final Set<ResumableWatch> watches = new LinkedHashSet<>();
     private final List<WatchStream> shared = new ArrayList<>();
@@ -44,8 +44,8 @@ final class WatchStreams {
     private boolean rebalanceScheduled;
     private boolean closed;
 
-    WatchStreams(ClientContext connection) {
-        this.connection = connection;
+    WatchStreams(ClientContext clientContext) {
+        this.clientContext = clientContext;
         this.context = new SynchronizationContext((thread, failure) -> broken(failure));
     }
 
@@ -54,35 +54,35 @@ final class WatchStreams {
     }
 
     Executor executorFor(@Nullable Executor chosen) {
-        return chosen != null ? chosen : connection.workers();
+        return chosen != null ? chosen : clientContext.workers();
     }
 
     void returnCredit(WatchStream stream) {
         context.execute(stream::returnCredit);
     }
 
-    void add(ResumableWatch watching) {
+    void add(ResumableWatch watch) {
         context.execute(() -> {
-            watches.add(watching);
+            watches.add(watch);
             if (closed) {
-                watching.end(closedError(), true);
+                watch.end(closedError(), true);
             } else {
-                attach(watching);
+                attach(watch);
             }
         });
     }
 
     /** Puts a watch on a stream. */
-    void attach(ResumableWatch watching) {
-        if (watching.ended() || closed) {
+    void attach(ResumableWatch watch) {
+        if (watch.ended() || closed) {
             return;
         }
-        if (watching.waiting() > 2 * WatchStream.WINDOW) {
+        if (watch.waiting() > 2 * WatchStream.WINDOW) {
             // Each new stream delivers a window of responses, which must not pile up behind a blocked listener.
-            connection.timer().after(SLOW_LISTENER_GRACE_NANOS, () -> context.execute(() -> attach(watching)));
+            clientContext.timer().after(SLOW_LISTENER_GRACE_NANOS, () -> context.execute(() -> attach(watch)));
             return;
         }
-        watching.attach(watching.slow() ? open(true) : sharedStream(), nextWatchId++);
+        watch.attach(watch.slow() ? open(true) : sharedStream(), nextWatchId++);
     }
 
     private WatchStream sharedStream() {
@@ -101,13 +101,13 @@ final class WatchStreams {
             rebalanceScheduled = true;
             scheduleRebalance();
         }
-        WatchStream stream = new WatchStream(this, connection.endpoints().pick(failed), dedicated);
+        WatchStream stream = new WatchStream(this, clientContext.endpoints().pick(failed), dedicated);
         stream.open();
         return stream;
     }
 
     private void scheduleRebalance() {
-        connection
+        clientContext
                 .timer()
                 .after(
                         REBALANCE_INTERVAL.pauseNanos(0),
@@ -124,7 +124,7 @@ final class WatchStreams {
      * restart the last member would otherwise never get any watches.
      */
     void rebalance() {
-        Endpoint present = connection.endpoints().pick(null);
+        Endpoint present = clientContext.endpoints().pick(null);
         for (WatchStream stream : List.copyOf(shared)) {
             if (stream.endpoint() != present && !stream.closed()) {
                 shared.remove(stream);
@@ -162,14 +162,14 @@ final class WatchStreams {
                     case UNIMPLEMENTED, INVALID_ARGUMENT, TOO_LARGE, RESULT_TOO_LARGE, PERMISSION_DENIED -> true;
                     case UNAUTHENTICATED -> !served || System.nanoTime() - refusedNanos > NEW_TOKEN_NANOS;
                     case UNREACHABLE ->
-                        connection.failFast()
-                                && unreachable >= connection.endpoints().size();
+                        clientContext.failFast()
+                                && unreachable >= clientContext.endpoints().size();
                     default -> false;
                 };
-        for (ResumableWatch watching : left) {
-            watching.detached(cause);
+        for (ResumableWatch watch : left) {
+            watch.detached(cause);
             if (permanent || closed) {
-                watching.end(closed ? closedError() : cause, false);
+                watch.end(closed ? closedError() : cause, false);
             }
         }
         if (!permanent && !closed) {
@@ -181,13 +181,13 @@ final class WatchStreams {
      * Resumes watches: immediately if there is a member that has not been tried yet, otherwise after a backoff delay.
      */
     void attachLater(List<ResumableWatch> left) {
-        if (failures < connection.endpoints().size()
+        if (failures < clientContext.endpoints().size()
                 && failed != null
-                && connection.endpoints().size() > 1) {
+                && clientContext.endpoints().size() > 1) {
             context.execute(() -> left.forEach(this::attach));
             return;
         }
-        connection.timer().after(BACKOFF.pauseNanos(failures), () -> context.execute(() -> left.forEach(this::attach)));
+        clientContext.timer().after(BACKOFF.pauseNanos(failures), () -> context.execute(() -> left.forEach(this::attach)));
     }
 
     /**
@@ -196,7 +196,7 @@ final class WatchStreams {
      */
     void full(WatchStream stream, ResumableWatch slowest) {
         long before = slowest.delivered();
-        connection
+        clientContext
                 .timer()
                 .after(
                         SLOW_LISTENER_GRACE_NANOS,
@@ -211,18 +211,18 @@ final class WatchStreams {
     }
 
     /** Moves a watch that this stream's member cannot serve right now to another member. New watches go there too. */
-    void leave(ResumableWatch watching, WatchStream stream, StoreException cause) {
+    void leave(ResumableWatch watch, WatchStream stream, StoreException cause) {
         shared.remove(stream);
         stream.endpoint().failed(cause.code(), stream.channel());
         failed = stream.endpoint();
         failures++;
-        watching.detached(cause);
-        attachLater(List.of(watching));
+        watch.detached(cause);
+        attachLater(List.of(watch));
     }
 
     /** Removes a closed watch, and closes its stream if no watches are left. */
-    void remove(ResumableWatch watching, @Nullable WatchStream stream) {
-        watches.remove(watching);
+    void remove(ResumableWatch watch, @Nullable WatchStream stream) {
+        watches.remove(watch);
         if (stream != null) {
             closeIfEmpty(stream);
         }
@@ -241,8 +241,8 @@ final class WatchStreams {
     }
 
     private void endAll(StoreException cause) {
-        for (ResumableWatch watching : new ArrayList<>(watches)) {
-            watching.end(cause, false);
+        for (ResumableWatch watch : new ArrayList<>(watches)) {
+            watch.end(cause, false);
         }
     }
 

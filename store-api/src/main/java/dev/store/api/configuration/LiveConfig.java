@@ -183,9 +183,9 @@ public final class LiveConfig implements AutoCloseable {
         ConfigName name = ConfigName.of(entry);
         // Run in order with the changes, so that none is missed or reported twice.
         subscriber.runOnListenerThread(() -> {
-            KeyChangeTracker follower = new KeyChangeTracker(name, key, listener);
-            listeners.add(follower);
-            follower.begin(versions.get(name));
+            KeyChangeTracker tracker = new KeyChangeTracker(name, key, listener);
+            listeners.add(tracker);
+            tracker.begin(versions.get(name));
         });
     }
 

@@ -44,7 +44,7 @@ final class CallOutcomeTracer extends ClientStreamTracer.Factory {
             if (!ended.compareAndSet(false, true)) {
                 return;
             }
-            long answered = firstResponseNanos;
+            long respondedAt = firstResponseNanos;
             // The server may reach the deadline first, which the client sees as CANCELLED.
             boolean late = status.getCode() == Status.Code.CANCELLED && deadline != null && deadline.isExpired();
             switch (late ? Status.Code.DEADLINE_EXCEEDED : status.getCode()) {
@@ -52,7 +52,7 @@ final class CallOutcomeTracer extends ClientStreamTracer.Factory {
                 // These codes indicate an unhealthy instance; all others are normal responses.
                 case UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, DATA_LOSS ->
                     instances.end(called, false, System.nanoTime() - begunNanos);
-                default -> instances.end(called, true, answered > 0 ? answered : System.nanoTime() - begunNanos);
+                default -> instances.end(called, true, respondedAt > 0 ? respondedAt : System.nanoTime() - begunNanos);
             }
         }
     }

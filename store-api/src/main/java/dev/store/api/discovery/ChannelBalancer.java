@@ -32,10 +32,10 @@ final class ChannelBalancer extends LoadBalancer {
 
     private final Helper helper;
     private final Map<CallRouter.Destination, BackendSet> backendSets = new HashMap<>();
-    private final Map<Place, Connection> connections = new LinkedHashMap<>();
-    private ChannelRouting plan = new ChannelRouting(CallRouter.none(""), Map.of());
+    private final Map<ConnectionKey, Connection> connections = new LinkedHashMap<>();
+    private ChannelRouting routing = new ChannelRouting(CallRouter.none(""), Map.of());
 
-    private record Place(String instance, List<SocketAddress> addresses) {}
+    private record ConnectionKey(String instance, List<SocketAddress> addresses) {}
 
     private ChannelBalancer(Helper helper) {
         this.helper = helper;
@@ -110,13 +110,13 @@ final class ChannelBalancer extends LoadBalancer {
 
     @Override
     public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
-        plan = Objects.requireNonNullElse(resolved.getAttributes().get(ChannelRouting.KEY), plan);
-        backendSets.keySet().retainAll(plan.parts().keySet());
-        Map<Place, Connection> gone = new LinkedHashMap<>(connections);
+        routing = Objects.requireNonNullElse(resolved.getAttributes().get(ChannelRouting.KEY), routing);
+        backendSets.keySet().retainAll(routing.parts().keySet());
+        Map<ConnectionKey, Connection> gone = new LinkedHashMap<>(connections);
         for (EquivalentAddressGroup group : resolved.getAddresses()) {
             ServiceInstance instance =
                     Objects.requireNonNull(group.getAttributes().get(INSTANCE));
-            Place place = new Place(ChannelRouting.nameOf(instance), group.getAddresses());
+            ConnectionKey place = new ConnectionKey(ChannelRouting.nameOf(instance), group.getAddresses());
             connections.computeIfAbsent(place, key -> new Connection(instance, group)).instance = instance;
             gone.remove(place);
         }
@@ -125,7 +125,7 @@ final class ChannelBalancer extends LoadBalancer {
             connection.subchannel.shutdown();
         });
         if (connections.isEmpty()) {
-            ChannelRouting.Part part = plan.parts().get(plan.router().main());
+            ChannelRouting.Part part = routing.parts().get(routing.router().main());
             fail(Status.UNAVAILABLE.withDescription(part == null ? "no such service" : part.noInstanceMessage()));
         } else {
             update();
@@ -150,8 +150,8 @@ final class ChannelBalancer extends LoadBalancer {
         ConnectivityState state = stateOf(connections.values());
         if (state == ConnectivityState.READY) {
             Map<CallRouter.Destination, Choice> choices = new HashMap<>();
-            plan.parts().forEach((to, part) -> choices.put(to, choice(to, part)));
-            helper.updateBalancingState(state, new Picker(plan.router(), choices));
+            routing.parts().forEach((to, part) -> choices.put(to, choice(to, part)));
+            helper.updateBalancingState(state, new Picker(routing.router(), choices));
         } else if (state == ConnectivityState.CONNECTING) {
             helper.updateBalancingState(state, new FixedResultPicker(PickResult.withNoResult()));
         } else {

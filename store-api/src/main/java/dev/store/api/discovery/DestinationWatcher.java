@@ -26,7 +26,7 @@ final class DestinationWatcher implements AutoCloseable {
     private final String service;
     private final Listener listener;
     private final PolicyWatch policies;
-    private final Map<String, Followed> followed = new HashMap<>();
+    private final Map<String, WatchedService> followed = new HashMap<>();
     private CallRouter wanted;
     private CallRouter inForce;
     private volatile TrafficPolicy newest = TrafficPolicy.getDefaultInstance();
@@ -76,7 +76,7 @@ final class DestinationWatcher implements AutoCloseable {
     }
 
     /** The watch of one service. */
-    private final class Followed implements ServiceListener {
+    private final class WatchedService implements ServiceListener {
         private final boolean main;
         /** Completes once the watch has started. */
         private final CompletableFuture<ResumableServiceWatch> watch = new CompletableFuture<>();
@@ -84,7 +84,7 @@ final class DestinationWatcher implements AutoCloseable {
         private volatile @Nullable ServiceState state;
         private volatile ServicePolicy policy = ServicePolicy.getDefaultInstance();
 
-        Followed(boolean main) {
+        WatchedService(boolean main) {
             this.main = main;
         }
 
@@ -104,14 +104,14 @@ final class DestinationWatcher implements AutoCloseable {
     }
 
     private void follow(Set<String> names) {
-        Map<String, Followed> begun = new HashMap<>();
+        Map<String, WatchedService> begun = new HashMap<>();
         synchronized (this) {
             if (closed) {
                 return;
             }
             for (String name : names) {
                 if (!followed.containsKey(name)) {
-                    Followed one = new Followed(name.equals(service));
+                    WatchedService one = new WatchedService(name.equals(service));
                     followed.put(name, one);
                     begun.put(name, one);
                 }
@@ -171,7 +171,7 @@ final class DestinationWatcher implements AutoCloseable {
 
     /** Closes the watches of services that no route leads to anymore. */
     private void closeUnusedWatches() {
-        Map<String, Followed> gone = new HashMap<>(followed());
+        Map<String, WatchedService> gone = new HashMap<>(followed());
         synchronized (this) {
             gone.keySet().removeAll(names(wanted));
             gone.keySet().removeAll(names(inForce));
@@ -180,13 +180,13 @@ final class DestinationWatcher implements AutoCloseable {
         end(gone);
     }
 
-    private static void end(Map<String, Followed> gone) {
+    private static void end(Map<String, WatchedService> gone) {
         gone.values().forEach(one -> {
             var unused = one.watch.thenAccept(ResumableServiceWatch::close);
         });
     }
 
-    private synchronized Map<String, Followed> followed() {
+    private synchronized Map<String, WatchedService> followed() {
         return Map.copyOf(followed);
     }
 
@@ -197,19 +197,19 @@ final class DestinationWatcher implements AutoCloseable {
 
     /** The state of a service; null until it has been loaded. */
     synchronized @Nullable ServiceState state(String name) {
-        Followed one = followed.get(name);
+        WatchedService one = followed.get(name);
         return one == null ? null : one.state;
     }
 
     /** The service's own policy. */
     synchronized ServicePolicy policy(String name) {
-        Followed one = followed.get(name);
+        WatchedService one = followed.get(name);
         return one == null ? ServicePolicy.getDefaultInstance() : Objects.requireNonNull(one.policy);
     }
 
     @Override
     public void close() {
-        Map<String, Followed> open;
+        Map<String, WatchedService> open;
         synchronized (this) {
             closed = true;
             open = followed();

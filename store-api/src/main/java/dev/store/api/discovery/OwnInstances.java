@@ -16,7 +16,7 @@ final class OwnInstances {
     private final String registration = UUID.randomUUID().toString();
     private final Map<InstanceRef, RegisteredInstance> byName = new HashMap<>();
     private final Map<InstanceRef, RegisteredInstance> unwanted = new HashMap<>();
-    private final KeyedSerializer<InstanceRef> turns = new KeyedSerializer<>();
+    private final KeyedSerializer<InstanceRef> serializer = new KeyedSerializer<>();
     private final HeartbeatSender heartbeats;
 
     OwnInstances(Calls calls) {
@@ -37,7 +37,7 @@ final class OwnInstances {
 
     /** Runs a register or deregister call after the earlier calls for the same instance have finished. */
     <T> CompletableFuture<T> serialized(InstanceRef name, Supplier<CompletableFuture<T>> call) {
-        return turns.submit(name, call);
+        return serializer.submit(name, call);
     }
 
     /** Adds a registered instance. It inherits the check reports of an earlier registration under the same name. */

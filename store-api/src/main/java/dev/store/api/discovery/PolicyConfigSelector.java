@@ -114,11 +114,11 @@ final class PolicyConfigSelector extends InternalConfigSelector {
     @Override
     public Result selectConfig(PickSubchannelArgs args) {
         TrafficCall call = new GrpcCall(args);
-        CallRouter.RoutingDecision steered = router.of(call);
-        Object config = configs.get(steered.rules());
+        CallRouter.RoutingDecision decision = router.of(call);
+        Object config = configs.get(decision.rules());
         if (config == null) {
             return Result.forError(Status.INTERNAL.withDescription(
-                    "traffic policy: gRPC does not accept these rules: " + steered.rules()));
+                    "traffic policy: gRPC does not accept these rules: " + decision.rules()));
         }
         if (!inFlight.begin(router.policy().getBreaker())) {
             return Result.forError(Status.UNAVAILABLE.withDescription(
@@ -128,7 +128,7 @@ final class PolicyConfigSelector extends InternalConfigSelector {
         }
         return Result.newBuilder()
                 .setConfig(config)
-                .setInterceptor(new Counted(new CallRouting(router, steered.destination(), router.key(call))))
+                .setInterceptor(new Counted(new CallRouting(router, decision.destination(), router.key(call))))
                 .build();
     }
 

@@ -45,16 +45,16 @@ final class RegistrationRollback {
         if (failure == null || isUnknown(failure)) {
             settled = failure == null || sequence == 0;
             services.own().markUnwanted(instance);
-            ask();
+            sendRequest();
         }
     }
 
-    private void ask() {
+    private void sendRequest() {
         var unused = services.own().serialized(instance.name(), this::remove).whenComplete((over, failure) -> {
             if (failure == null ? over : !mayPass(failure)) {
                 services.own().rolledBack(instance);
             } else {
-                services.later(PAUSE, this::ask);
+                services.later(PAUSE, this::sendRequest);
             }
         });
     }

@@ -42,7 +42,7 @@ final class ResumableServiceWatch implements ServiceWatch {
     }
 
     /** The state of one service, as received from a stream. */
-    private static final class Known {
+    private static final class ReceivedService {
         private final Map<Key, ServiceInstance> instances = new TreeMap<>();
         private @Nullable ServiceSummary summary;
     }
@@ -53,8 +53,8 @@ final class ResumableServiceWatch implements ServiceWatch {
     private final @Nullable ServiceCacheFile file;
     private final Object lock = new Object();
 
-    private Map<String, Known> known = new HashMap<>();
-    private @Nullable Map<String, Known> arriving;
+    private Map<String, ReceivedService> known = new HashMap<>();
+    private @Nullable Map<String, ReceivedService> arriving;
     private final Map<String, ServiceState> delivered = new HashMap<>();
     private final Set<String> dirty = new LinkedHashSet<>();
     private final List<Runnable> notices = new ArrayList<>();
@@ -136,7 +136,7 @@ final class ResumableServiceWatch implements ServiceWatch {
             if (token != current) {
                 return;
             }
-            Map<String, Known> into = arriving == null ? known : arriving;
+            Map<String, ReceivedService> into = arriving == null ? known : arriving;
             Set<String> touched = take(into, message);
             failures = 0;
             if (arriving == null) {
@@ -162,24 +162,24 @@ final class ResumableServiceWatch implements ServiceWatch {
         deliver();
     }
 
-    private static Set<String> take(Map<String, Known> into, WatchServicesResponse message) {
+    private static Set<String> take(Map<String, ReceivedService> into, WatchServicesResponse message) {
         Set<String> touched = new LinkedHashSet<>();
         for (InstanceState state : message.getInstancesList()) {
             ServiceInstance instance = new ServiceInstance(state);
-            into.computeIfAbsent(instance.service(), name -> new Known())
+            into.computeIfAbsent(instance.service(), name -> new ReceivedService())
                     .instances
                     .put(new Key(instance.node(), instance.id()), instance);
             touched.add(instance.service());
         }
         for (InstanceRef ref : message.getRemovedList()) {
-            Known service = into.get(ref.getService());
+            ReceivedService service = into.get(ref.getService());
             if (service != null) {
                 service.instances.remove(new Key(ref.getNode(), ref.getId()));
                 touched.add(ref.getService());
             }
         }
         for (ServiceSummary summary : message.getServicesList()) {
-            into.computeIfAbsent(summary.getService(), name -> new Known()).summary = summary;
+            into.computeIfAbsent(summary.getService(), name -> new ReceivedService()).summary = summary;
             touched.add(summary.getService());
         }
         for (String service : message.getServicesRemovedList()) {
@@ -257,7 +257,7 @@ final class ResumableServiceWatch implements ServiceWatch {
                 for (String service : dirty) {
                     ServiceListener.Update update = update(service);
                     if (update != null) {
-                        due.add(() -> tell(update));
+                        due.add(() -> notifyListener(update));
                     }
                 }
                 dirty.clear();
@@ -280,7 +280,7 @@ final class ResumableServiceWatch implements ServiceWatch {
         }
     }
 
-    private void tell(ServiceListener.Update update) {
+    private void notifyListener(ServiceListener.Update update) {
         ServiceCacheFile to = file;
         if (to != null && !update.state().stale()) {
             to.write(update.state(), policy(update.state().service()));
@@ -289,7 +289,7 @@ final class ResumableServiceWatch implements ServiceWatch {
     }
 
     private ServiceListener.@Nullable Update update(String name) {
-        Known service = known.get(name);
+        ReceivedService service = known.get(name);
         ServiceSummary summary = service == null ? null : service.summary;
         List<ServiceInstance> instances = service == null ? List.of() : new ArrayList<>(service.instances.values());
         ServiceState state = new ServiceState(
@@ -337,7 +337,7 @@ final class ResumableServiceWatch implements ServiceWatch {
     /** The policy of a service; the default one if none was set. */
     ServicePolicy policy(String name) {
         synchronized (lock) {
-            Known service = known.get(name);
+            ReceivedService service = known.get(name);
             ServiceSummary summary = service == null ? null : service.summary;
             return summary == null ? ServicePolicy.getDefaultInstance() : summary.getPolicy();
         }

@@ -28,7 +28,7 @@ public final class ServiceBalancer implements AutoCloseable {
     private volatile @Nullable View view;
 
     /** The current router, and the instances of each destination. */
-    private record View(CallRouter steering, Map<CallRouter.Destination, BackendSet> places) {}
+    private record View(CallRouter router, Map<CallRouter.Destination, BackendSet> places) {}
 
     ServiceBalancer(ServicesClient services, Calls calls, String service, BalancerOptions options) {
         this.options = options;
@@ -49,9 +49,9 @@ public final class ServiceBalancer implements AutoCloseable {
 
     private synchronized void update() {
         View before = view;
-        CallRouter steering = destinations.router();
+        CallRouter router = destinations.router();
         Map<CallRouter.Destination, BackendSet> places = new HashMap<>();
-        for (CallRouter.Destination to : steering.destinations()) {
+        for (CallRouter.Destination to : router.destinations()) {
             ServiceState state = destinations.state(to.service());
             if (state != null) {
                 BackendSet known = before == null ? null : before.places.get(to);
@@ -59,12 +59,12 @@ public final class ServiceBalancer implements AutoCloseable {
                 BackendSet place =
                         known != null ? known : new BackendSet(to.subset().isEmpty() ? options : options.version(""));
                 place.update(
-                        state.of(steering.in(to, state.instances())),
-                        steering.balancingPolicy(to, destinations.policy(to.service())));
+                        state.of(router.in(to, state.instances())),
+                        router.balancingPolicy(to, destinations.policy(to.service())));
                 places.put(to, place);
             }
         }
-        view = new View(steering, places);
+        view = new View(router, places);
         ServiceState own = destinations.state(service);
         if (own != null) {
             loaded.countDown();
@@ -107,7 +107,7 @@ public final class ServiceBalancer implements AutoCloseable {
         View known = known();
         begin(known);
         try {
-            return pick(known, known.steering.of(call).destination(), keyOf(known, call, key), null, inFlight::end);
+            return pick(known, known.router.of(call).destination(), keyOf(known, call, key), null, inFlight::end);
         } catch (RuntimeException e) {
             inFlight.end();
             throw e;
@@ -115,7 +115,7 @@ public final class ServiceBalancer implements AutoCloseable {
     }
 
     private static String keyOf(View known, DescribedCall call, String key) {
-        return key.isEmpty() ? known.steering.key(call) : key;
+        return key.isEmpty() ? known.router.key(call) : key;
     }
 
     private View known() {
@@ -131,7 +131,7 @@ public final class ServiceBalancer implements AutoCloseable {
     }
 
     private void begin(View known) {
-        TrafficBreaker limits = known.steering.policy().getBreaker();
+        TrafficBreaker limits = known.router.policy().getBreaker();
         if (!inFlight.begin(limits)) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
@@ -177,15 +177,15 @@ public final class ServiceBalancer implements AutoCloseable {
      */
     public <T> T call(DescribedCall described, AttemptedCall<T> call) throws Exception {
         View known = known();
-        CallRouter.RoutingDecision steered = known.steering.of(described);
+        CallRouter.RoutingDecision decision = known.router.of(described);
         begin(known);
         try {
             return new RoutedCall<T>(
-                            steered.rules(), known.steering.policy().getBreaker(), inFlight, options.nanoClock())
+                            decision.rules(), known.router.policy().getBreaker(), inFlight, options.nanoClock())
                     .make(
                             call,
                             before ->
-                                    pick(known, steered.destination(), keyOf(known, described, ""), before, () -> {}));
+                                    pick(known, decision.destination(), keyOf(known, described, ""), before, () -> {}));
         } finally {
             inFlight.end();
         }

@@ -82,9 +82,9 @@ public final class ServicesClient {
      */
     public CompletableFuture<RegisteredInstance> register(Registration registration) {
         RegisteredInstance registered = new RegisteredInstance(this, registration.instance());
-        CompletableFuture<RegisteredInstance> asked = new CompletableFuture<>();
-        RegistrationRollback takingBack = new RegistrationRollback(this, registered);
-        var unused = own().serialized(registered.name(), () -> send(registration.instance(), takingBack::registeredAs)
+        CompletableFuture<RegisteredInstance> result = new CompletableFuture<>();
+        RegistrationRollback rollback = new RegistrationRollback(this, registered);
+        var unused = own().serialized(registered.name(), () -> send(registration.instance(), rollback::registeredAs)
                         .thenAccept(response -> {
                             registered.registered(response);
                             own().take(registered);
@@ -92,13 +92,13 @@ public final class ServicesClient {
                 .thenCompose(done -> registered.repeatReports())
                 .whenComplete((done, failure) -> {
                     boolean told = failure == null
-                            ? asked.complete(registered)
-                            : asked.completeExceptionally(GrpcErrors.unwrap(failure));
+                            ? result.complete(registered)
+                            : result.completeExceptionally(GrpcErrors.unwrap(failure));
                     if (!told) {
-                        takingBack.after(failure);
+                        rollback.after(failure);
                     }
                 });
-        return asked;
+        return result;
     }
 
     CompletableFuture<RegisterResponse> send(Instance instance) {

@@ -71,10 +71,10 @@ final class StoreNameResolver extends NameResolver {
     }
 
     @Override
-    public void start(Listener2 told) {
+    public void start(Listener2 resolverListener) {
         StoreClient scoped = target.namespace().isEmpty() ? client : client.namespace(target.namespace());
         synchronized (this) {
-            listener = told;
+            listener = resolverListener;
             destinations = new DestinationWatcher(
                             scoped.services(), scoped.calls(), target.service(), new DestinationWatcher.Listener() {
                                 @Override
@@ -87,7 +87,7 @@ final class StoreNameResolver extends NameResolver {
                                     // If the service has been loaded, keep using the last result.
                                     if (!isKnown()) {
                                         args.getSynchronizationContext()
-                                                .execute(() -> told.onError(Status.UNAVAILABLE
+                                                .execute(() -> resolverListener.onError(Status.UNAVAILABLE
                                                         .withDescription(cause.getMessage())
                                                         .withCause(cause)));
                                     }
@@ -142,7 +142,7 @@ final class StoreNameResolver extends NameResolver {
             return;
         }
         CallRouter router = target.balancingOfChannel() ? CallRouter.none(target.service()) : from.router();
-        Places places = new Places();
+        ResolvedAddresses places = new ResolvedAddresses();
         Map<CallRouter.Destination, ChannelRouting.Part> parts = new HashMap<>();
         for (CallRouter.Destination destination : router.destinations()) {
             ServiceState state = from.state(destination.service());
@@ -180,7 +180,7 @@ final class StoreNameResolver extends NameResolver {
     }
 
     /** Collects the resolved addresses of instances. */
-    private final class Places {
+    private final class ResolvedAddresses {
         private final Map<String, EquivalentAddressGroup> found = new LinkedHashMap<>();
         private final Set<String> unresolved = new TreeSet<>();
 
@@ -219,13 +219,13 @@ final class StoreNameResolver extends NameResolver {
     }
 
     @SuppressWarnings("deprecation") // The oldest supported gRPC versions lack setAddressesOrError.
-    private ResolutionResult result(CallRouter router, ChannelRouting plan, Places places) {
+    private ResolutionResult result(CallRouter router, ChannelRouting routing, ResolvedAddresses places) {
         ResolutionResult.Builder result =
                 ResolutionResult.newBuilder().setAddresses(List.copyOf(places.found.values()));
         if (target.balancingOfChannel()) {
             return result.build();
         }
-        Attributes.Builder attributes = Attributes.newBuilder().set(ChannelRouting.KEY, plan);
+        Attributes.Builder attributes = Attributes.newBuilder().set(ChannelRouting.KEY, routing);
         Map<String, Object> config = new HashMap<>(BY_WEIGHT);
         if (router.hasPolicy()) {
             attributes.set(InternalConfigSelector.KEY, rules(router));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LockClient#barrier}. It can be reused for many rounds.
  */
 public final class Barrier {
-    private final QueueEntries places;
+    private final QueueEntries queueEntries;
     private final Calls calls;
     private final SharedLease shared;
     private final String name;
@@ -27,9 +27,9 @@ public final class Barrier {
     private final int parties;
     private @Nullable QueueEntryRef inside;
 
-    Barrier(QueueEntries places, SharedLease shared, String name, String owner, int parties) {
-        this.places = places;
-        this.calls = places.calls();
+    Barrier(QueueEntries queueEntries, SharedLease shared, String name, String owner, int parties) {
+        this.queueEntries = queueEntries;
+        this.calls = queueEntries.calls();
         this.shared = shared;
         this.name = name;
         this.owner = owner;
@@ -61,7 +61,7 @@ public final class Barrier {
     private void enter(Duration atMost, Lease lease, AbandonableFuture<Void> entered) {
         // The client generates unique owners for barriers, so a barrier cannot collide here with a lock of the same
         // name.
-        QueueEntryRef place = new QueueEntryRef(places, shared, lease, name, owner, token -> goOut(lease));
+        QueueEntryRef entry = new QueueEntryRef(queueEntries, shared, lease, name, owner, token -> goOut(lease));
         LongPollCall<EnterBarrierRequest, EnterBarrierResponse> call = new LongPollCall<>(
                 calls, LocksGrpc.getEnterBarrierMethod(), atMost.toMillis(), waitMs -> EnterBarrierRequest.newBuilder()
                         .setNamespace(calls.namespace())
@@ -73,20 +73,20 @@ public final class Barrier {
                         .build());
         entered.whenAbandoned(() -> {
             call.cancel(false);
-            var unused = place.leave();
+            var unused = entry.leave();
         });
         var unused = call.whenComplete((response, failure) -> {
-            place.onResponse(call.attempts(), failure);
+            entry.onResponse(call.attempts(), failure);
             if (failure != null) {
                 entered.fail(GrpcErrors.unwrap(failure));
                 return;
             }
-            inside(place);
+            inside(entry);
             if (!entered.settle(null)) {
-                place.releaseAbandoned();
+                entry.releaseAbandoned();
             }
         });
-        var unusedCall = call.startAfter(place.free());
+        var unusedCall = call.startAfter(entry.free());
     }
 
     /** Removes this party without waiting for the others. */
@@ -105,16 +105,16 @@ public final class Barrier {
                 .build();
     }
 
-    private synchronized void inside(@Nullable QueueEntryRef place) {
-        inside = place;
+    private synchronized void inside(@Nullable QueueEntryRef entry) {
+        inside = entry;
     }
 
     private synchronized QueueEntryRef inside() {
-        QueueEntryRef place = inside;
-        if (place == null) {
+        QueueEntryRef entry = inside;
+        if (entry == null) {
             throw new IllegalStateException("barrier \"" + name + "\": not entered (expected: entered)");
         }
-        return place;
+        return entry;
     }
 
     /**
@@ -122,24 +122,24 @@ public final class Barrier {
      * party has left even if the wait fails.
      */
     public CompletableFuture<Void> leave() {
-        QueueEntryRef place = inside();
+        QueueEntryRef entry = inside();
         AbandonableFuture<Void> left = new AbandonableFuture<>();
         LongPollCall<LeaveBarrierRequest, LeaveBarrierResponse> call = new LongPollCall<>(
                 calls,
                 LocksGrpc.getLeaveBarrierMethod(),
                 Limits.LOCK_WAIT_MAX.toMillis(),
-                waitMs -> leaving(place.lease(), waitMs));
+                waitMs -> leaving(entry.lease(), waitMs));
         left.whenAbandoned(() -> {
-            var unused = place.leave();
+            var unused = entry.leave();
             call.cancel(false);
         });
         var unused = call.whenComplete((response, failure) -> {
             if (failure != null) {
-                var unusedToo = place.leave();
+                var unusedToo = entry.leave();
                 left.fail(GrpcErrors.unwrap(failure));
                 return;
             }
-            place.gone();
+            entry.gone();
             inside(null);
             left.settle(null);
         });

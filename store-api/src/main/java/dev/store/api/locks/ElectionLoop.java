@@ -43,16 +43,16 @@ final class ElectionLoop implements Leadership {
     private void run() {
         int failures = 0;
         while (true) {
-            CompletableFuture<HeldLock> asked = campaign.get();
+            CompletableFuture<HeldLock> pending = campaign.get();
             synchronized (this) {
                 if (closed) {
-                    asked.cancel(false);
+                    pending.cancel(false);
                     return;
                 }
-                waits = asked;
+                waits = pending;
             }
             boolean done = false;
-            try (HeldLock lock = asked.get()) {
+            try (HeldLock lock = pending.get()) {
                 done = workUnder(lock);
             } catch (InterruptedException | CancellationException e) {
                 // Closed; this is checked below.
@@ -125,15 +125,15 @@ final class ElectionLoop implements Leadership {
 
     @Override
     public void close() {
-        CompletableFuture<HeldLock> asked;
+        CompletableFuture<HeldLock> pending;
         synchronized (this) {
             closed = true;
-            asked = waits;
+            pending = waits;
             interruptWork();
             notifyAll();
         }
-        if (asked != null) {
-            asked.cancel(false);
+        if (pending != null) {
+            pending.cancel(false);
         }
         if (Thread.currentThread() == thread) {
             return; // Called from the task itself.

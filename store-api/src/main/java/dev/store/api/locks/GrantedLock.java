@@ -19,39 +19,39 @@ import org.jspecify.annotations.Nullable;
 /** A held lock that is attached to a shared lease. */
 final class GrantedLock implements HeldLock {
     private final Calls calls;
-    private final QueueEntryRef place;
+    private final QueueEntryRef entry;
     private final String name;
     private final CompletableFuture<StoreException> lost = new CompletableFuture<>();
     private final Consumer<StoreException> onLoss;
     private @Nullable CompletableFuture<Void> unlocked;
 
-    GrantedLock(Calls calls, QueueEntryRef place, String name) {
+    GrantedLock(Calls calls, QueueEntryRef entry, String name) {
         this.calls = calls;
-        this.place = place;
+        this.entry = entry;
         this.name = name;
         this.onLoss = cause -> {
-            if (place.gone()) {
+            if (entry.gone()) {
                 lost.complete(SharedLease.lost(name, cause));
             }
         };
-        place.listen(onLoss);
+        entry.listen(onLoss);
     }
 
     /**
      * Releases a lock.
      *
-     * @param asked the original lock request
+     * @param lockRequest the original lock request
      * @param token fencing token of the grant; 0 for the owner's entry, whether it holds the lock or waits
      */
-    static CompletableFuture<UnlockResponse> unlock(Calls calls, LockRequest asked, long token) {
+    static CompletableFuture<UnlockResponse> unlock(Calls calls, LockRequest lockRequest, long token) {
         return calls.mutation(
                 LocksGrpc.getUnlockMethod(),
                 operation -> {
                     UnlockRequest.Builder request = UnlockRequest.newBuilder()
-                            .setNamespace(asked.getNamespace())
-                            .setName(asked.getName())
-                            .setOwner(asked.getOwner())
-                            .setLeaseId(asked.getLeaseId())
+                            .setNamespace(lockRequest.getNamespace())
+                            .setName(lockRequest.getName())
+                            .setOwner(lockRequest.getOwner())
+                            .setLeaseId(lockRequest.getLeaseId())
                             .setToken(token);
                     return operation == null
                             ? request.build()
@@ -67,17 +67,17 @@ final class GrantedLock implements HeldLock {
 
     @Override
     public String owner() {
-        return place.owner();
+        return entry.owner();
     }
 
     @Override
     public long token() {
-        return place.token();
+        return entry.token();
     }
 
     @Override
     public long leaseId() {
-        return place.lease().id();
+        return entry.lease().id();
     }
 
     @Override
@@ -105,14 +105,14 @@ final class GrantedLock implements HeldLock {
 
     @Override
     public CompletableFuture<Void> unlock() {
-        place.unlisten(onLoss);
+        entry.unlisten(onLoss);
         synchronized (this) {
-            if (!place.isLeft()) {
-                unlocked = place.leave();
+            if (!entry.isLeft()) {
+                unlocked = entry.leave();
                 return unlocked.copy();
             }
         }
-        return place.leaveAgain().handle((done, failure) -> {
+        return entry.leaveAgain().handle((done, failure) -> {
             // An earlier unlock attempt may have taken effect in the meantime.
             if (failure != null && !(isNotHeld(failure) && mayBeUnlocked())) {
                 throw new CompletionException(GrpcErrors.unwrap(failure));
@@ -123,8 +123,8 @@ final class GrantedLock implements HeldLock {
 
     /** Releases a lock whose grant the caller never received. */
     void releaseAbandoned() {
-        place.unlisten(onLoss);
-        place.releaseAbandoned();
+        entry.unlisten(onLoss);
+        entry.releaseAbandoned();
     }
 
     private synchronized boolean mayBeUnlocked() {
@@ -140,7 +140,7 @@ final class GrantedLock implements HeldLock {
 
     @Override
     public void close() {
-        if (place.isLeft()) {
+        if (entry.isLeft()) {
             return;
         }
         try {

@@ -31,12 +31,12 @@ final class InterruptibleWork {
 
     private static void throwIfLost(@Nullable StoreException loss, @Nullable Throwable failure) {
         if (loss != null) {
-            StoreException told =
+            StoreException error =
                     new StoreException(loss.code(), String.valueOf(loss.getMessage()), loss.details(), loss);
             if (failure != null) {
-                told.addSuppressed(failure);
+                error.addSuppressed(failure);
             }
-            throw told;
+            throw error;
         }
     }
 

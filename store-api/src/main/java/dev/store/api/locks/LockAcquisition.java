@@ -14,79 +14,79 @@ import org.jspecify.annotations.Nullable;
 final class LockAcquisition {
     private final Calls calls;
     private final String name;
-    private final QueueEntryRef place;
-    private final AbandonableFuture<HeldLock> asked;
+    private final QueueEntryRef entry;
+    private final AbandonableFuture<HeldLock> result;
     private final LongPollCall<LockRequest, LockResponse> call;
     private final Consumer<StoreException> onLoss = this::lost;
 
     private LockAcquisition(
             Calls calls,
             String name,
-            QueueEntryRef place,
-            AbandonableFuture<HeldLock> asked,
+            QueueEntryRef entry,
+            AbandonableFuture<HeldLock> result,
             LongPollCall<LockRequest, LockResponse> call) {
         this.calls = calls;
         this.name = name;
-        this.place = place;
-        this.asked = asked;
+        this.entry = entry;
+        this.result = result;
         this.call = call;
     }
 
     /** Requests a lock, using a reference to the shared lease. */
     static void start(
-            QueueEntries places,
+            QueueEntries queueEntries,
             SharedLease shared,
             Lease lease,
             LockRequest request,
             String owner,
-            AbandonableFuture<HeldLock> asked) {
-        Calls calls = places.calls();
+            AbandonableFuture<HeldLock> result) {
+        Calls calls = queueEntries.calls();
         LockRequest complete = request.toBuilder()
                 .setNamespace(calls.namespace())
                 .setOwner(owner)
                 .setLeaseId(lease.id())
                 .build();
-        QueueEntryRef place = new QueueEntryRef(
-                places, shared, lease, request.getName(), owner, token -> GrantedLock.unlock(calls, complete, token));
+        QueueEntryRef entry = new QueueEntryRef(
+                queueEntries, shared, lease, request.getName(), owner, token -> GrantedLock.unlock(calls, complete, token));
         LongPollCall<LockRequest, LockResponse> call =
                 new LongPollCall<>(calls, LocksGrpc.getLockMethod(), request.getWaitMs(), waitMs -> complete.toBuilder()
                         .setWaitMs(waitMs)
                         .build());
-        new LockAcquisition(calls, request.getName(), place, asked, call).start();
+        new LockAcquisition(calls, request.getName(), entry, result, call).start();
     }
 
     private void start() {
-        asked.whenAbandoned(() -> {
+        result.whenAbandoned(() -> {
             // Cancel first, so that the member sees the cancellation before the request to leave the queue.
             call.cancel(false);
-            var unused = place.leave();
+            var unused = entry.leave();
         });
         // The members send nothing while a call waits, so the lease is the first to report a loss.
-        place.listen(onLoss);
+        entry.listen(onLoss);
         var unused = call.whenComplete(this::onResponse);
-        var unusedCall = call.startAfter(place.free());
+        var unusedCall = call.startAfter(entry.free());
     }
 
     private void lost(StoreException cause) {
-        if (place.gone()) {
+        if (entry.gone()) {
             // Failing the call also reports the loss to the caller.
             call.completeExceptionally(SharedLease.lost(name, cause));
         }
     }
 
     private void onResponse(@Nullable LockResponse response, @Nullable Throwable failure) {
-        place.unlisten(onLoss);
+        entry.unlisten(onLoss);
         if (response == null) {
             Throwable cause = failure == null ? new IllegalStateException("no response") : GrpcErrors.unwrap(failure);
-            place.onResponse(call.attempts(), cause);
-            asked.fail(cause);
+            entry.onResponse(call.attempts(), cause);
+            result.fail(cause);
             return;
         }
         calls.saw(response.getHeader().getRevision());
-        place.granted(response.getToken());
-        place.onResponse(call.attempts(), null);
-        GrantedLock granted = new GrantedLock(calls, place, name);
-        if (!asked.settle(granted)) {
+        entry.granted(response.getToken());
+        entry.onResponse(call.attempts(), null);
+        GrantedLock granted = new GrantedLock(calls, entry, name);
+        if (!result.settle(granted)) {
             granted.releaseAbandoned();
         }
     }

@@ -40,7 +40,7 @@ public final class LockClient {
 
     private final LeaseClient leaseClient;
     private final Calls calls;
-    private final QueueEntries places;
+    private final QueueEntries queueEntries;
     private final Map<Duration, SharedLease> leases = new ConcurrentHashMap<>();
 
     /** Use {@link StoreClient#locks}. */
@@ -48,7 +48,7 @@ public final class LockClient {
     public LockClient(StoreClient store) {
         this.leaseClient = store.leases();
         this.calls = store.calls();
-        this.places = new QueueEntries(calls);
+        this.queueEntries = new QueueEntries(calls);
     }
 
     /** Acquires an exclusive lock. Waits in FIFO order, for one day at most. */
@@ -62,23 +62,23 @@ public final class LockClient {
      * {@code orTimeout}, the client leaves the queue, or releases the lock if it has just been granted.
      */
     public CompletableFuture<HeldLock> lock(LockSpec spec) {
-        return ask(spec);
+        return acquire(spec);
     }
 
-    private AbandonableFuture<HeldLock> ask(LockSpec spec) {
+    private AbandonableFuture<HeldLock> acquire(LockSpec spec) {
         // A named owner may ask again for a lock that it holds, and must then use the same lease.
         SharedLease shared = spec.owner() == null ? lease(spec.ttl()).withRoom() : lease(spec.ttl());
         String owner = owner(spec);
-        AbandonableFuture<HeldLock> asked = new AbandonableFuture<>();
+        AbandonableFuture<HeldLock> acquisition = new AbandonableFuture<>();
         var unused = shared.use().whenComplete((lease, failure) -> {
-            if (failure != null || asked.isDone()) {
+            if (failure != null || acquisition.isDone()) {
                 shared.release();
-                asked.fail(failure == null ? new CancellationException() : GrpcErrors.unwrap(failure));
+                acquisition.fail(failure == null ? new CancellationException() : GrpcErrors.unwrap(failure));
             } else {
-                LockAcquisition.start(places, shared, lease, spec.request(), owner, asked);
+                LockAcquisition.start(queueEntries, shared, lease, spec.request(), owner, acquisition);
             }
         });
-        return asked;
+        return acquisition;
     }
 
     private SharedLease lease(Duration ttl) {
@@ -94,16 +94,16 @@ public final class LockClient {
      *     before the task finished, even if the task succeeded
      */
     public <T> T holding(LockSpec spec, LockedWork<T> work) throws Exception {
-        CompletableFuture<HeldLock> asked = lock(spec);
+        CompletableFuture<HeldLock> acquisition = lock(spec);
         HeldLock lock;
         try {
-            lock = asked.get();
+            lock = acquisition.get();
         } catch (ExecutionException e) {
             throw GrpcErrors.fromGrpc(e);
         } catch (InterruptedException e) {
-            if (!asked.cancel(false)) {
+            if (!acquisition.cancel(false)) {
                 // The lock was granted at the same moment.
-                var unused = asked.thenCompose(HeldLock::unlock);
+                var unused = acquisition.thenCompose(HeldLock::unlock);
             }
             throw e;
         }
@@ -124,10 +124,10 @@ public final class LockClient {
 
     /** Acquires the lock if it is granted within the spec's wait time, one day by default; otherwise returns empty. */
     public CompletableFuture<Optional<HeldLock>> tryLock(LockSpec spec) {
-        AbandonableFuture<HeldLock> asked = ask(spec);
+        AbandonableFuture<HeldLock> acquisition = acquire(spec);
         AbandonableFuture<Optional<HeldLock>> tried = new AbandonableFuture<>();
-        tried.whenAbandoned(() -> asked.cancel(false));
-        var unused = asked.whenComplete((held, failure) -> {
+        tried.whenAbandoned(() -> acquisition.cancel(false));
+        var unused = acquisition.whenComplete((held, failure) -> {
             if (failure == null) {
                 if (!tried.settle(Optional.of(held))) {
                     var unusedToo = held.unlock();
@@ -198,7 +198,7 @@ public final class LockClient {
 
     /** Returns one party of a double barrier with 1 to 1,000 parties. */
     public Barrier barrier(String name, int parties) {
-        return new Barrier(places, lease(LockSpec.exclusive(name).ttl()), name, newOwner(), parties);
+        return new Barrier(queueEntries, lease(LockSpec.exclusive(name).ttl()), name, newOwner(), parties);
     }
 
     /** Returns a handle to the latch with this name. */

@@ -35,8 +35,8 @@ final class LockObserver implements Observation {
     private boolean telling;
 
     // Used by one notifying thread at a time.
-    private boolean toldAny;
-    private @Nullable Holder told;
+    private boolean notified;
+    private @Nullable Holder lastNotified;
 
     LockObserver(Calls calls, String name, Consumer<Optional<Holder>> listener) {
         this.calls = calls;
@@ -95,9 +95,9 @@ final class LockObserver implements Observation {
                 holder = present;
             }
             // After a reconnection, the current state is sent again.
-            if (!toldAny || !Objects.equals(holder.orElse(null), told)) {
-                toldAny = true;
-                told = holder.orElse(null);
+            if (!notified || !Objects.equals(holder.orElse(null), lastNotified)) {
+                notified = true;
+                lastNotified = holder.orElse(null);
                 try {
                     listener.accept(holder);
                 } catch (RuntimeException | Error e) {

@@ -49,42 +49,42 @@ final class QueueEntries {
      *
      * @return the result of the first removal attempt
      */
-    CompletableFuture<Void> leave(Id id, QueueEntryRemoval givingUp) {
+    CompletableFuture<Void> leave(Id id, QueueEntryRemoval removal) {
         synchronized (this) {
             dropReference(id);
             if (users.containsKey(id)) {
                 return NOTHING;
             }
-            removals.put(id, givingUp);
+            removals.put(id, removal);
         }
-        return start(id, givingUp);
+        return start(id, removal);
     }
 
     /**
      * Removes an unreferenced entry that may still exist, after any pending removal. New requests wait for this to
      * finish.
      */
-    void clear(Id id, QueueEntryRemoval givingUp) {
+    void clear(Id id, QueueEntryRemoval removal) {
         QueueEntryRemoval before;
         synchronized (this) {
             if (users.containsKey(id)) {
                 return;
             }
-            before = removals.putIfAbsent(id, givingUp);
+            before = removals.putIfAbsent(id, removal);
         }
         if (before == null) {
-            var unused = start(id, givingUp);
+            var unused = start(id, removal);
         } else {
             var unused = before.done().whenComplete((done, failure) -> {
                 clearRemoval(id, before);
-                clear(id, givingUp);
+                clear(id, removal);
             });
         }
     }
 
-    private CompletableFuture<Void> start(Id id, QueueEntryRemoval givingUp) {
-        var unused = givingUp.done().whenComplete((done, failure) -> clearRemoval(id, givingUp));
-        return givingUp.start();
+    private CompletableFuture<Void> start(Id id, QueueEntryRemoval removal) {
+        var unused = removal.done().whenComplete((done, failure) -> clearRemoval(id, removal));
+        return removal.start();
     }
 
     private synchronized void clearRemoval(Id id, QueueEntryRemoval ended) {

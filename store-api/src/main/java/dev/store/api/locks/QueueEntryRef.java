@@ -21,7 +21,7 @@ final class QueueEntryRef {
      */
     private static final Duration SETTLED = Duration.ofSeconds(15);
 
-    private final QueueEntries places;
+    private final QueueEntries queueEntries;
     private final QueueEntries.Id id;
     private final SharedLease shared;
     private final Lease lease;
@@ -38,18 +38,18 @@ final class QueueEntryRef {
      * @param request sends one request to remove the entry, given its fencing token, or 0 if that is unknown
      */
     QueueEntryRef(
-            QueueEntries places,
+            QueueEntries queueEntries,
             SharedLease shared,
             Lease lease,
             String queue,
             String owner,
             LongFunction<CompletableFuture<?>> request) {
-        this.places = places;
+        this.queueEntries = queueEntries;
         this.id = new QueueEntries.Id(queue, owner, lease.id());
         this.shared = shared;
         this.lease = lease;
         this.request = request;
-        this.free = places.join(id);
+        this.free = queueEntries.join(id);
     }
 
     Lease lease() {
@@ -89,7 +89,7 @@ final class QueueEntryRef {
         if (!left.compareAndSet(false, true)) {
             return false;
         }
-        places.dropReference(id);
+        queueEntries.dropReference(id);
         shared.release();
         scheduleRemoveAgain();
         return true;
@@ -129,7 +129,7 @@ final class QueueEntryRef {
         if (!left.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> response = places.leave(id, removal(token));
+        CompletableFuture<Void> response = queueEntries.leave(id, removal(token));
         shared.release();
         scheduleRemoveAgain();
         return response;
@@ -141,13 +141,13 @@ final class QueueEntryRef {
      */
     void releaseAbandoned() {
         var unused = leave();
-        places.clear(id, removal(token));
+        queueEntries.clear(id, removal(token));
     }
 
     /** Removes the entry again later, because a member that crashed may have forwarded the request that creates it. */
     private void scheduleRemoveAgain() {
         if (!settled) {
-            var unused = places.calls().after(SETTLED, this::removeAgain);
+            var unused = queueEntries.calls().after(SETTLED, this::removeAgain);
         }
     }
 
@@ -160,19 +160,19 @@ final class QueueEntryRef {
      * it.
      */
     CompletableFuture<?> leaveAgain() {
-        return places.isFree(id)
+        return queueEntries.isFree(id)
                 ? request.apply(token)
                 : CompletableFuture.failedFuture(new StoreException(
                         ErrorCode.LOCK_NOT_HELD, id.queue() + ": already released by this owner (expected: held)"));
     }
 
     private QueueEntryRemoval removal(long as) {
-        return new QueueEntryRemoval(places.calls(), shared, lease, () -> request.apply(as));
+        return new QueueEntryRemoval(queueEntries.calls(), shared, lease, () -> request.apply(as));
     }
 
     private void removeAgain() {
-        if (!lease.remaining().isZero() && !places.calls().closed()) {
-            places.clear(id, removal(0));
+        if (!lease.remaining().isZero() && !queueEntries.calls().closed()) {
+            queueEntries.clear(id, removal(0));
         }
     }
 }

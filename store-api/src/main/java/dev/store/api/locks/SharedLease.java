@@ -130,13 +130,13 @@ final class SharedLease {
 
     private void follow(Lease opened) {
         var unused = opened.lost().thenAccept(cause -> {
-            Set<Consumer<StoreException>> told;
+            Set<Consumer<StoreException>> toNotify;
             synchronized (this) {
                 losses.put(opened.id(), cause);
-                told = listeners.remove(opened.id());
+                toNotify = listeners.remove(opened.id());
             }
-            if (told != null) {
-                told.forEach(listener -> listener.accept(cause));
+            if (toNotify != null) {
+                toNotify.forEach(listener -> listener.accept(cause));
             }
         });
     }

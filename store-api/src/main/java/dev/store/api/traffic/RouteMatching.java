@@ -34,9 +34,9 @@ public final class RouteMatching {
 
     /** The first matching route; empty if none matches, in which case the call goes to all instances. */
     public Optional<TrafficRoute> route(TrafficCall call) {
-        NormalizedCall seen = new NormalizedCall(call, service);
+        NormalizedCall normalized = new NormalizedCall(call, service);
         for (Compiled compiled : routes) {
-            if (matches(compiled, seen)) {
+            if (matches(compiled, normalized)) {
                 return Optional.of(compiled.route);
             }
         }
@@ -45,14 +45,14 @@ public final class RouteMatching {
 
     /** The routes up to the first matching one, each with the reason why it does or does not match. */
     public List<TrafficStep> steps(TrafficCall call) {
-        NormalizedCall seen = new NormalizedCall(call, service);
+        NormalizedCall normalized = new NormalizedCall(call, service);
         List<TrafficStep> steps = new ArrayList<>();
         for (Compiled compiled : routes) {
-            boolean matched = matches(compiled, seen);
+            boolean matched = matches(compiled, normalized);
             steps.add(TrafficStep.newBuilder()
                     .setRoute(compiled.label)
                     .setMatched(matched)
-                    .setReason(reason(compiled, seen))
+                    .setReason(reason(compiled, normalized))
                     .build());
             if (matched) {
                 break;

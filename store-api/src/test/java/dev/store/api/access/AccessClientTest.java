@@ -129,8 +129,8 @@ class AccessClientTest {
     private static final class FakeAccess extends AccessGrpc.AccessImplBase {
         private int lost;
 
-        private static <R> void response(R response, StreamObserver<R> out) {
-            out.onNext(response);
+        private static <R> void respond(R respond, StreamObserver<R> out) {
+            out.onNext(respond);
             out.onCompleted();
         }
 
@@ -138,7 +138,7 @@ class AccessClientTest {
         public void changeRole(ChangeRoleRequest request, StreamObserver<ChangeRoleResponse> out) {
             AccessRole.Builder role =
                     AccessRole.newBuilder().setName(request.getName()).addAllGrants(request.getAddGrantsList());
-            response(ChangeRoleResponse.newBuilder().setRole(role).build(), out);
+            respond(ChangeRoleResponse.newBuilder().setRole(role).build(), out);
         }
 
         @Override
@@ -150,14 +150,14 @@ class AccessClientTest {
             }
             AccessUser.Builder user =
                     AccessUser.newBuilder().setName(request.getName()).addAllRoles(request.getAddRolesList());
-            response(ChangeUserResponse.newBuilder().setUser(user).build(), out);
+            respond(ChangeUserResponse.newBuilder().setUser(user).build(), out);
         }
 
         @Override
         public void checkAccess(CheckAccessRequest request, StreamObserver<CheckAccessResponse> out) {
-            CheckAccessResponse.Builder response = CheckAccessResponse.newBuilder();
+            CheckAccessResponse.Builder respond = CheckAccessResponse.newBuilder();
             if (request.getPrincipal().isEmpty()) {
-                response(response.setReason("nobody").build(), out);
+                respond(respond.setReason("nobody").build(), out);
                 return;
             }
             dev.store.api.v1.Grant.Builder grant = dev.store.api.v1.Grant.newBuilder()
@@ -168,12 +168,12 @@ class AccessClientTest {
             DecidingGrant.Builder deciding = DecidingGrant.newBuilder()
                     .setRole("of " + request.getPrincipal())
                     .setGrant(grant);
-            response(response.setAllowed(true).addDeciding(deciding).build(), out);
+            respond(respond.setAllowed(true).addDeciding(deciding).build(), out);
         }
 
         @Override
         public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> out) {
-            response(
+            respond(
                     CreateTokenResponse.newBuilder()
                             .setSecret("secret " + request.getTtlMs())
                             .build(),
@@ -182,7 +182,7 @@ class AccessClientTest {
 
         @Override
         public void login(LoginRequest request, StreamObserver<LoginResponse> out) {
-            response(
+            respond(
                     LoginResponse.newBuilder()
                             .setToken("token of " + request.getUser())
                             .build(),
@@ -191,13 +191,13 @@ class AccessClientTest {
 
         @Override
         public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> out) {
-            WhoAmIResponse response = WhoAmIResponse.newBuilder()
+            WhoAmIResponse respond = WhoAmIResponse.newBuilder()
                     .setPrincipal("alice")
                     .setModeValue(99)
                     .setExpiresAtMs(5)
                     .addGrants(dev.store.api.v1.Grant.newBuilder().setKindValue(99))
                     .build();
-            response(response, out);
+            respond(respond, out);
         }
     }
 }

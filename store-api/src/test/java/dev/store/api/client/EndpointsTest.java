@@ -48,12 +48,12 @@ class EndpointsTest {
     @Test
     void everyMemberIsTriedBeforeAnyIsRetried() {
         Endpoints endpoints = endpoints(true);
-        List<Endpoint> asked = new ArrayList<>();
+        List<Endpoint> tried = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            asked.add(endpoints.pickOther(asked));
+            tried.add(endpoints.pickOther(tried));
         }
-        assertThat(asked).extracting(Endpoint::address).containsExactlyInAnyOrderElementsOf(ADDRESSES);
-        assertThat(endpoints.pickOther(asked)).isIn(asked);
+        assertThat(tried).extracting(Endpoint::address).containsExactlyInAnyOrderElementsOf(ADDRESSES);
+        assertThat(endpoints.pickOther(tried)).isIn(tried);
         endpoints.close();
     }
 }

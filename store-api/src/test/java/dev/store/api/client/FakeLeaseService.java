@@ -74,7 +74,7 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
     private final Set<StreamObserver<LeaseKeepAliveResponse>> streams = new HashSet<>();
     private final Set<Long> denied = new HashSet<>();
     private int opened;
-    private int answeredLate;
+    private int lateResponses;
     private boolean silent;
     private Duration lateness = Duration.ZERO;
 
@@ -106,8 +106,8 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
         return opened;
     }
 
-    synchronized int answeredLate() {
-        return answeredLate;
+    synchronized int lateResponses() {
+        return lateResponses;
     }
 
     synchronized int open() {
@@ -208,7 +208,7 @@ final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
                     synchronized (this) {
                         if (streams.contains(out)) {
                             out.onNext(response);
-                            answeredLate++;
+                            lateResponses++;
                             notifyAll();
                         }
                     }

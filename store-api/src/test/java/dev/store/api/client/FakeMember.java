@@ -79,14 +79,14 @@ final class FakeMember implements AutoCloseable {
     }
 
     static FakeMember start(FakeStore store, long id, BindableService... others) throws IOException {
-        ServerInterceptor nobody = new ServerInterceptor() {
+        ServerInterceptor noOp = new ServerInterceptor() {
             @Override
             public <Q, R> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
                 return next.startCall(call, headers);
             }
         };
-        return new FakeMember(store, id, InsecureServerCredentials.create(), nobody, others);
+        return new FakeMember(store, id, InsecureServerCredentials.create(), noOp, others);
     }
 
     /** Creates a member with TLS, or with an interceptor that authenticates each call. */

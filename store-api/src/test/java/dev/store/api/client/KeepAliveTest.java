@@ -178,7 +178,7 @@ class KeepAliveTest {
                 .build()) {
             Lease lease = wide.leases().open(Duration.ofSeconds(10)).join();
 
-            first.await(() -> first.answeredLate() > 0);
+            first.await(() -> first.lateResponses() > 0);
 
             assertThat(lease.lost()).isNotDone();
         } finally {

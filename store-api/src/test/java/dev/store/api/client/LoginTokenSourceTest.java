@@ -31,7 +31,7 @@ class LoginTokenSourceTest {
     @TempDir
     Path directory;
 
-    private final FakeAuthenticator guard = new FakeAuthenticator();
+    private final FakeAuthenticator authenticator = new FakeAuthenticator();
     private FakeMember member;
 
     @BeforeEach
@@ -39,8 +39,8 @@ class LoginTokenSourceTest {
         member = FakeMember.secured(
                 new FakeStore(),
                 InsecureServerCredentials.create(),
-                guard,
-                guard,
+                authenticator,
+                authenticator,
                 new FakeWatchService(new FakeHistory()));
     }
 
@@ -55,13 +55,13 @@ class LoginTokenSourceTest {
 
     @Test
     void aTokenGoesWithCallsAndStreams() {
-        guard.tokens.add("mine");
+        authenticator.tokens.add("mine");
         try (StoreClient client = builder().token("mine").build()) {
             client.kv().put("k", "v").join();
 
             assertThat(client.kv().stream(Keys.all())).hasSize(1);
         }
-        assertThat(guard.headers).containsExactly("Put Bearer mine", "StreamRange Bearer mine");
+        assertThat(authenticator.headers).containsExactly("Put Bearer mine", "StreamRange Bearer mine");
     }
 
     @Test
@@ -73,7 +73,7 @@ class LoginTokenSourceTest {
             assertThat(error.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
             assertThat(error.toString()).doesNotContain("very-secret");
         }
-        assertThat(guard.headers).hasSize(1);
+        assertThat(authenticator.headers).hasSize(1);
         assertThatThrownBy(() -> builder().token("very secret"))
                 .hasMessageContaining("expected")
                 .message()
@@ -82,7 +82,7 @@ class LoginTokenSourceTest {
 
     @Test
     void aTokenInAFileIsReadAgainWhenItIsRefused() throws IOException {
-        guard.tokens.add("second");
+        authenticator.tokens.add("second");
         Path file = Files.writeString(directory.resolve("token"), "first\n");
         try (StoreClient client = builder().tokenFile(file).build()) {
             Files.writeString(file, "second\n");
@@ -101,7 +101,7 @@ class LoginTokenSourceTest {
             }
             puts.forEach(CompletableFuture::join);
         }
-        assertThat(guard.logins).hasValue(1);
+        assertThat(authenticator.logins).hasValue(1);
     }
 
     @Test
@@ -114,7 +114,7 @@ class LoginTokenSourceTest {
                 assertThat(error).hasMessageContaining("user or password").hasMessageNotContaining("horse");
             }
         }
-        assertThat(guard.logins.get()).isLessThan(20);
+        assertThat(authenticator.logins.get()).isLessThan(20);
     }
 
     @Test
@@ -207,7 +207,7 @@ class LoginTokenSourceTest {
     @Test
     void aStreamThatIsRefusedAtFirstGoesOnWithAnotherToken() throws IOException {
         Path file = Files.writeString(directory.resolve("token"), "first");
-        guard.tokens.add("second");
+        authenticator.tokens.add("second");
         try (StoreClient client = builder().tokenFile(file).build()) {
             Files.writeString(file, "second");
 

@@ -24,18 +24,18 @@ class TlsTest {
     @TempDir
     Path directory;
 
-    private final FakeAuthenticator guard = new FakeAuthenticator();
+    private final FakeAuthenticator authenticator = new FakeAuthenticator();
     private TestCa certificates;
 
     @BeforeEach
     void createCa() throws Exception {
-        guard.wantsTokens = false;
+        authenticator.wantsTokens = false;
         certificates = new TestCa(directory, "authority");
     }
 
     private FakeMember member(String host, ClientAuth clients) throws Exception {
         return FakeMember.secured(
-                new FakeStore(), certificates.server(certificates.issue("member", host), clients), guard);
+                new FakeStore(), certificates.server(certificates.issue("member", host), clients), authenticator);
     }
 
     private static StoreClientBuilder to(FakeMember member) {
@@ -71,8 +71,8 @@ class TlsTest {
         try (FakeMember member = member("n1.member.store", ClientAuth.REQUIRE);
                 StoreClient client = to(member).environment(variables).build()) {
             assertThat(client.kv().put("k", "v").join().revision()).isPositive();
-            assertThat(guard.names).contains("CN=alice");
-            assertThat(guard.headers).contains("Put Bearer variable");
+            assertThat(authenticator.names).contains("CN=alice");
+            assertThat(authenticator.headers).contains("Put Bearer variable");
         }
     }
 
@@ -122,12 +122,12 @@ class TlsTest {
             member.startAgain();
             assertThat(client.kv().put("k", "v").join().revision()).isPositive();
         }
-        assertThat(guard.names).containsSubsequence("CN=first", "CN=second");
+        assertThat(authenticator.names).containsSubsequence("CN=first", "CN=second");
     }
 
     @Test
     void tlsToAPlaintextMemberGivesAClearError() throws Exception {
-        try (FakeMember member = FakeMember.secured(new FakeStore(), InsecureServerCredentials.create(), guard)) {
+        try (FakeMember member = FakeMember.secured(new FakeStore(), InsecureServerCredentials.create(), authenticator)) {
             assertThat(failure(to(member).authorities(certificates.ca))).hasMessageContaining("does not speak TLS");
         }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A watch listener that records its callbacks and checks the watch invariants. */
 final class WatchRecorder implements WatchListener {
-    final List<String> told = new ArrayList<>();
+    final List<String> callbacks = new ArrayList<>();
     /** Values of the entries of the last snapshot. */
     final List<String> snapshot = new ArrayList<>();
     /** Values of the events since the start or the last snapshot. */
@@ -27,9 +27,9 @@ final class WatchRecorder implements WatchListener {
     private boolean inSnapshot;
     private boolean partial;
 
-    private synchronized void tell(String what) {
+    private synchronized void record(String what) {
         check(!closed, "no callback after onClosed, but got: " + what);
-        told.add(what);
+        callbacks.add(what);
         notifyAll();
     }
 
@@ -50,13 +50,13 @@ final class WatchRecorder implements WatchListener {
         check(batch.revision() >= revision, "revision only rises");
         revision = batch.revision();
         partial = !batch.complete();
-        tell("events " + revision);
+        record("events " + revision);
     }
 
     @Override
     public synchronized void onCreated(long startRevision) {
-        check(told.stream().allMatch(t -> t.startsWith("interrupted")), "created comes first");
-        tell("created " + startRevision);
+        check(callbacks.stream().allMatch(t -> t.startsWith("interrupted")), "created comes first");
+        record("created " + startRevision);
     }
 
     @Override
@@ -67,7 +67,7 @@ final class WatchRecorder implements WatchListener {
         events.clear();
         revision = 0;
         partial = false;
-        tell("snapshot");
+        record("snapshot");
     }
 
     @Override
@@ -76,7 +76,7 @@ final class WatchRecorder implements WatchListener {
         for (Entry entry : entries) {
             snapshot.add(entry.utf8());
         }
-        tell("entries");
+        record("entries");
     }
 
     @Override
@@ -85,25 +85,25 @@ final class WatchRecorder implements WatchListener {
         inSnapshot = false;
         revision = complete;
         snapshotRevision = complete;
-        tell("complete " + complete);
+        record("complete " + complete);
     }
 
     @Override
     public synchronized void onProgress(long reached) {
         check(!partial && reached >= revision, "progress " + reached + " after " + revision);
         revision = reached;
-        tell("progress " + reached);
+        record("progress " + reached);
     }
 
     @Override
     public synchronized void onInterrupted(StoreException failure) {
         interruptions++;
-        tell("interrupted");
+        record("interrupted");
     }
 
     @Override
     public synchronized void onClosed(@Nullable StoreException failure) {
-        tell("closed");
+        record("closed");
         closed = true;
         cause = failure;
         notifyAll();
@@ -116,7 +116,7 @@ final class WatchRecorder implements WatchListener {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) {
                 throw new AssertionError("revision " + revision + ", closed " + closed + " " + cause + ", told "
-                        + told.subList(Math.max(0, told.size() - 20), told.size()));
+                        + callbacks.subList(Math.max(0, callbacks.size() - 20), callbacks.size()));
             }
             wait(left);
         }

@@ -143,8 +143,8 @@ class WatchResumeTest {
                 List.of(one.endpoint(), two.endpoint()),
                 new ChannelFactory(InsecureChannelCredentials.create(), 10),
                 false);
-        ClientContext connection = new ClientContext(endpoints, false, null);
-        try (StoreClient moving = new StoreClient(new CallScope(connection, CallSettings.DEFAULT))) {
+        ClientContext context = new ClientContext(endpoints, false, null);
+        try (StoreClient moving = new StoreClient(new CallScope(context, CallSettings.DEFAULT))) {
             Random random = new Random(1);
             grow(history, 20, random);
             WatchRecorder recorder = new WatchRecorder();
@@ -155,7 +155,7 @@ class WatchResumeTest {
                     .failed(ErrorCode.NO_LEADER, endpoints.pick(null).channel());
             assertThat(endpoints.pick(null).address()).isEqualTo(two.endpoint());
 
-            connection.watches().context().execute(connection.watches()::rebalance);
+            context.watches().context().execute(context.watches()::rebalance);
             grow(history, 20, random);
             recorder.awaitRevision(history.revision());
 

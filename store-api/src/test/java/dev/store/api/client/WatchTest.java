@@ -64,7 +64,7 @@ class WatchTest {
     @Test
     void aWatchFromNowDoesNotStartLaterWhenItsStreamBreaksBeforeTheFirstEvent() throws Exception {
         client.watch().prefix("").start(recorder);
-        recorder.await(() -> recorder.told.contains("created 7"));
+        recorder.await(() -> recorder.callbacks.contains("created 7"));
         first.breakAll();
         recorder.await(() -> recorder.interruptions == 1);
         history.append(3);
@@ -86,7 +86,7 @@ class WatchTest {
         client.watch().prefix("").start(events -> {});
         first.awaitCreates(2);
         first.progress();
-        recorder.await(() -> recorder.told.contains("progress " + history.revision()));
+        recorder.await(() -> recorder.callbacks.contains("progress " + history.revision()));
 
         first.breakAll();
         second.awaitCreates(2);

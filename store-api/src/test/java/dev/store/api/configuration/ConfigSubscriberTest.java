@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Timeout;
 /** Tests how configuration subscriptions reconnect and close. */
 @Timeout(60)
 class ConfigSubscriberTest {
-    private final BlockingQueue<ConfigSubscription> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ConfigSubscription> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> ended = new LinkedBlockingQueue<>();
-    private final BlockingQueue<Long> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
 
     /** A fake service on which the n-th stream delivers version n. */
     private final class NumberedStreams extends ConfigGrpc.ConfigImplBase {
@@ -44,7 +44,7 @@ class ConfigSubscriberTest {
                 @Override
                 public void onNext(ConfigSubscribeRequest request) {
                     if (request.hasStart()) {
-                        asked.add(request.getStart());
+                        requests.add(request.getStart());
                         out.onNext(ConfigSubscribeResponse.newBuilder()
                                 .addChanges(ConfigChange.newBuilder()
                                         .setEntry(ConfigEntry.newBuilder()
@@ -77,14 +77,14 @@ class ConfigSubscriberTest {
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
                 ConfigSubscriber subscriber = client.config()
                         .follow()
-                        .start(change -> told.add(change.version().number()))) {
-            assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(1);
-            assertThat(asked.take().getKnownCount()).isZero();
+                        .start(change -> received.add(change.version().number()))) {
+            assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(1);
+            assertThat(requests.take().getKnownCount()).isZero();
 
             subscriber.reconnect();
 
-            assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
-            assertThat(asked.take().getKnownList()).singleElement().satisfies(known -> assertThat(known.getVersion())
+            assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
+            assertThat(requests.take().getKnownList()).singleElement().satisfies(known -> assertThat(known.getVersion())
                     .isEqualTo(1));
             assertThat(ended.poll(30, TimeUnit.SECONDS)).isEqualTo("canceled");
         } finally {

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that calls with the same key are serialized. */
 class KeyedSerializerTest {
-    private final KeyedSerializer<String> turns = new KeyedSerializer<>();
+    private final KeyedSerializer<String> serializer = new KeyedSerializer<>();
     private final List<String> made = new ArrayList<>();
 
     private CompletableFuture<Void> take(String thing, String call, CompletableFuture<Void> response) {
-        return turns.submit(thing, () -> {
+        return serializer.submit(thing, () -> {
             made.add(call);
             return response;
         });

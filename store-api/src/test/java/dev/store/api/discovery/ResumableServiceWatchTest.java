@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ResumableServiceWatchTest {
     private final AtomicInteger streams = new AtomicInteger();
-    private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
     /** A fake service that returns one instance, named after the number of the stream. */
     private final class NumberedStreams extends DiscoveryGrpc.DiscoveryImplBase {
@@ -56,17 +56,17 @@ class ResumableServiceWatchTest {
                 ResumableServiceWatch watch = client.services().follow("s", new ServiceListener() {
                     @Override
                     public void onUpdate(Update update) {
-                        update.changed().forEach(instance -> told.add(instance.id()));
+                        update.changed().forEach(instance -> received.add(instance.id()));
                     }
 
                     @Override
                     public void onInterrupted(StoreException cause) {
-                        told.add("interrupted");
+                        received.add("interrupted");
                     }
                 })) {
-            assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 1");
+            assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 1");
             watch.reconnect();
-            assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 2");
+            assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 2");
         } finally {
             member.shutdownNow();
         }

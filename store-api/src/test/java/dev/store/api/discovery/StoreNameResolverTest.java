@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the name resolver's results with a fixed service state and changing DNS records. */
 @Timeout(60)
 class StoreNameResolverTest {
-    private final BlockingQueue<List<String>> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<List<String>> received = new LinkedBlockingQueue<>();
     private volatile Map<String, String> names = Map.of();
     private Server member;
     private StoreClient client;
@@ -114,18 +114,18 @@ class StoreNameResolverTest {
         resolver.start(new NameResolver.Listener2() {
             @Override
             public Status onResult2(NameResolver.ResolutionResult result) {
-                told.add(shown(result));
+                received.add(shown(result));
                 return Status.OK;
             }
 
             @Override
             public void onResult(NameResolver.ResolutionResult result) {
-                told.add(shown(result));
+                received.add(shown(result));
             }
 
             @Override
             public void onError(Status error) {
-                told.add(List.of(error.toString()));
+                received.add(List.of(error.toString()));
             }
         });
         return resolver;
@@ -144,7 +144,7 @@ class StoreNameResolverTest {
     }
 
     private List<String> next() throws InterruptedException {
-        List<String> next = told.poll(20, TimeUnit.SECONDS);
+        List<String> next = received.poll(20, TimeUnit.SECONDS);
         return next == null ? List.of("no result") : next;
     }
 

@@ -109,9 +109,9 @@ class TrafficPolicyBalancerTest {
                         .setTimeoutMs(10_000)
                         .setRetry(TrafficRetry.newBuilder().setAttempts(2).setBackoffMs(1))));
 
-        List<Integer> answered = new ArrayList<>();
+        List<Integer> statuses = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            answered.add(payments.call(DescribedCall.of("GET", "/"), attempt -> {
+            statuses.add(payments.call(DescribedCall.of("GET", "/"), attempt -> {
                 if (attempt.instance().port() == 82) {
                     throw new ConnectException("refused");
                 }
@@ -121,7 +121,7 @@ class TrafficPolicyBalancerTest {
             }));
         }
 
-        assertThat(answered).hasSize(20).doesNotContain(82).contains(81, 83);
+        assertThat(statuses).hasSize(20).doesNotContain(82).contains(81, 83);
     }
 
     @Test
@@ -181,8 +181,8 @@ class TrafficPolicyBalancerTest {
     @Test
     void balancingWorksWithAMemberWithoutPolicySupport() throws Exception {
         try (FakeTrafficMember old = new FakeTrafficMember(false).with("payments", "1", 81);
-                StoreClient asking = old.client()) {
-            ServiceBalancer payments = asking.services().balancer("payments", BalancerOptions.DEFAULT);
+                StoreClient oldClient = old.client()) {
+            ServiceBalancer payments = oldClient.services().balancer("payments", BalancerOptions.DEFAULT);
 
             int port = payments.call(ServiceInstance::port);
             payments.close();

@@ -136,7 +136,7 @@ class TrafficPolicyChannelTest {
         return subsets().addRoutes(TrafficRoute.newBuilder().addTargets(target(subset, 100)));
     }
 
-    private static boolean isAnswered(KVGrpc.KVBlockingStub stub) {
+    private static boolean succeeds(KVGrpc.KVBlockingStub stub) {
         try {
             return version(stub) > 0;
         } catch (StatusRuntimeException e) {
@@ -214,7 +214,7 @@ class TrafficPolicyChannelTest {
                 .hasMessageContaining("traffic policy");
 
         inFlight.cancel(true);
-        while (!isAnswered(payments)) {
+        while (!succeeds(payments)) {
             Thread.onSpinWait();
         }
     }

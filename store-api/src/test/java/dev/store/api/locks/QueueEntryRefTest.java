@@ -46,11 +46,11 @@ class QueueEntryRefTest {
         try (StoreClient store = StoreClient.connect("127.0.0.1:" + member.getPort())) {
             SharedLease shared = new SharedLease(store.leases(), store.calls(), Duration.ofMinutes(10));
             Lease lease = shared.use().join();
-            List<Long> asked = new CopyOnWriteArrayList<>();
+            List<Long> requested = new CopyOnWriteArrayList<>();
             CompletableFuture<QueueEntryRef> place = new CompletableFuture<>();
             place.complete(
                     new QueueEntryRef(new QueueEntries(store.calls()), shared, lease, "queue", "owner", token -> {
-                        asked.add(token);
+                        requested.add(token);
                         if (token > 0) {
                             return CompletableFuture.completedFuture(token);
                         }
@@ -63,7 +63,7 @@ class QueueEntryRefTest {
 
             assertThat(place.join().leave()).failsWithin(Duration.ofSeconds(10));
 
-            assertThat(asked).containsExactly(0L, 7L);
+            assertThat(requested).containsExactly(0L, 7L);
         } finally {
             member.shutdownNow();
         }

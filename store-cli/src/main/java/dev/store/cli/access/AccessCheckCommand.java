@@ -55,7 +55,7 @@ final class AccessCheckCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         CheckAccessRequest.Builder request = CheckAccessRequest.newBuilder()
                 .setPrincipal(principal)
                 .setNamespace(resource.kind.isClusterWide() ? "" : namespace())
@@ -65,7 +65,7 @@ final class AccessCheckCommand extends CallCommand {
         if (names != null) {
             request.setNames(names);
         }
-        CheckAccessResponse response = calls.unary(AccessMethods.check(), request.build());
+        CheckAccessResponse response = client.unary(AccessMethods.check(), request.build());
         if (json()) {
             context.println(json(response));
         } else if (response.getAllowed()) {

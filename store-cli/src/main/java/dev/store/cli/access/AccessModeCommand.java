@@ -56,15 +56,15 @@ final class AccessModeCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (wanted != null) {
             SetAccessModeRequest request =
                     SetAccessModeRequest.newBuilder().setMode(wanted.mode).build();
             return printConfirmation(
                     "mode: " + wanted,
-                    calls.unary(AccessMethods.setMode(), request).getHeader());
+                    client.unary(AccessMethods.setMode(), request).getHeader());
         }
-        AccessStatusResponse status = calls.unary(AccessMethods.status(), AccessStatusRequest.getDefaultInstance());
+        AccessStatusResponse status = client.unary(AccessMethods.status(), AccessStatusRequest.getDefaultInstance());
         String mode = ModeName.of(status.getMode());
         if (json()) {
             context.println(new Json()
@@ -82,7 +82,7 @@ final class AccessModeCommand extends CallCommand {
         context.println("tls       " + status.getTls());
         context.println("users     " + status.getUsers());
         context.println("tokens    " + status.getTokens());
-        context.println("refused   " + status.getRefused() + " since " + calls.endpoint() + " started");
+        context.println("refused   " + status.getRefused() + " since " + client.endpoint() + " started");
         return ExitCode.OK;
     }
 }

@@ -61,12 +61,12 @@ public final class LoginCommand extends CallCommand {
     }
 
     @Override
-    protected BlockingClient calls() {
-        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
+    protected BlockingClient blockingClient() {
+        return blockingClient(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ContextsFile file = ContextsFile.of(context.environment());
         ClusterContexts contexts = file.read();
         ConnectionConfig connection = cluster.config(context.environment());
@@ -78,7 +78,7 @@ public final class LoginCommand extends CallCommand {
                 .setPassword(password.readCurrent(context, userName))
                 .setTtlMs(Durations.parseMillis("--ttl", ttl))
                 .build();
-        LoginResponse response = calls.unary(AccessMethods.login(), request);
+        LoginResponse response = client.unary(AccessMethods.login(), request);
         ClusterContext changed = (connection.context().isEmpty() ? contextFrom(connection.variables()) : saved)
                 .with(ClusterContext.USER, userName)
                 .with(ClusterContext.TOKEN, response.getToken());

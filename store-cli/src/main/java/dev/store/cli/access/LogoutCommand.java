@@ -23,7 +23,7 @@ public final class LogoutCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ContextsFile file = ContextsFile.of(context.environment());
         ClusterContexts contexts = file.read();
         String name = cluster.config(context.environment()).context();
@@ -33,7 +33,7 @@ public final class LogoutCommand extends CallCommand {
             return ExitCode.NO;
         }
         try {
-            var unused = calls.unary(AccessMethods.logout(), LogoutRequest.getDefaultInstance());
+            var unused = client.unary(AccessMethods.logout(), LogoutRequest.getDefaultInstance());
         } catch (StoreException e) {
             // The local copy is deleted in any case. A token that is already invalid needs no warning.
             if (e.code() != ErrorCode.UNAUTHENTICATED) {

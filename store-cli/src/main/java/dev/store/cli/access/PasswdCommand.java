@@ -33,7 +33,7 @@ public final class PasswdCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Password.Change change = password.readChange(context, user);
         ChangePasswordRequest request = ChangePasswordRequest.newBuilder()
                 .setUser(user)
@@ -42,6 +42,6 @@ public final class PasswdCommand extends CallCommand {
                 .build();
         return printConfirmation(
                 "changed the password of " + user + "; log in again with `store login " + user + "`",
-                calls.unary(AccessMethods.changePassword(), request).getHeader());
+                client.unary(AccessMethods.changePassword(), request).getHeader());
     }
 }

@@ -23,11 +23,11 @@ final class RoleAdd extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ChangeRoleRequest request =
                 ChangeRoleRequest.newBuilder().setName(name).setCreate(true).build();
         return printConfirmation(
                 "added " + name,
-                calls.unary(AccessMethods.changeRole(), request).getHeader());
+                client.unary(AccessMethods.changeRole(), request).getHeader());
     }
 }

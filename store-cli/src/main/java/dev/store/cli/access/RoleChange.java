@@ -38,7 +38,7 @@ abstract class RoleChange extends CallCommand {
     }
 
     @Override
-    protected final int run(BlockingClient calls) throws IOException {
+    protected final int run(BlockingClient client) throws IOException {
         Grant.Builder grant = Grant.newBuilder()
                 .setNamespace(resource.kind.isClusterWide() ? "" : namespace())
                 .setKind(resource.kind.kind);
@@ -50,7 +50,7 @@ abstract class RoleChange extends CallCommand {
         ChangeRoleRequest request = change(ChangeRoleRequest.newBuilder().setName(role), grant.build());
         return printConfirmation(
                 role + ": " + pastTenseVerb() + " " + Grants.text(grant.build()),
-                calls.unary(AccessMethods.changeRole(), request).getHeader());
+                client.unary(AccessMethods.changeRole(), request).getHeader());
     }
 
     /** Completes the request that adds or removes the grant. */

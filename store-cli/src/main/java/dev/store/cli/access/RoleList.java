@@ -30,9 +30,9 @@ final class RoleList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<AccessRole> roles = listing("roles", COLUMNS);
-        roles.add(calls.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
+        roles.add(client.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
                 .getRolesList());
         return roles.print("no roles");
     }

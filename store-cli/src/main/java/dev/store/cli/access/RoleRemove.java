@@ -20,10 +20,10 @@ final class RoleRemove extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         DeleteRoleRequest request = DeleteRoleRequest.newBuilder().setName(name).build();
         return printConfirmation(
                 "removed " + name,
-                calls.unary(AccessMethods.deleteRole(), request).getHeader());
+                client.unary(AccessMethods.deleteRole(), request).getHeader());
     }
 }

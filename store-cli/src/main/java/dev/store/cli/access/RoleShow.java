@@ -26,8 +26,8 @@ final class RoleShow extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        for (AccessRole role : calls.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
+    protected int run(BlockingClient client) throws IOException {
+        for (AccessRole role : client.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
                 .getRolesList()) {
             if (role.getName().equals(name)) {
                 return print(role);

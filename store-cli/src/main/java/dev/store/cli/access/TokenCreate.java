@@ -50,13 +50,13 @@ final class TokenCreate extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         CreateTokenRequest request = CreateTokenRequest.newBuilder()
                 .setName(name)
                 .addAllRoles(roles)
                 .setTtlMs(ttl == null ? 0 : Durations.parseMillis("--ttl", ttl))
                 .build();
-        CreateTokenResponse response = calls.unary(AccessMethods.createToken(), request);
+        CreateTokenResponse response = client.unary(AccessMethods.createToken(), request);
         context.println(
                 json()
                         ? new Json()

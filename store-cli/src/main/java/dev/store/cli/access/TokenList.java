@@ -29,9 +29,9 @@ final class TokenList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<AccessToken> tokens = listing("tokens", COLUMNS);
-        tokens.add(calls.unary(AccessMethods.listTokens(), ListTokensRequest.getDefaultInstance())
+        tokens.add(client.unary(AccessMethods.listTokens(), ListTokensRequest.getDefaultInstance())
                 .getTokensList());
         return tokens.print("no tokens");
     }

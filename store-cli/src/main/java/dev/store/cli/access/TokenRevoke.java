@@ -20,11 +20,11 @@ final class TokenRevoke extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         RevokeTokenRequest request =
                 RevokeTokenRequest.newBuilder().setName(name).build();
         return printConfirmation(
                 "revoked " + name,
-                calls.unary(AccessMethods.revokeToken(), request).getHeader());
+                client.unary(AccessMethods.revokeToken(), request).getHeader());
     }
 }

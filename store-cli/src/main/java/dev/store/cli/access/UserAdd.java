@@ -47,7 +47,7 @@ final class UserAdd extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ChangeUserRequest.Builder request =
                 ChangeUserRequest.newBuilder().setName(user).setCreate(true).addAllAddRoles(roles);
         if (noPassword) {
@@ -57,6 +57,6 @@ final class UserAdd extends CallCommand {
         }
         return printConfirmation(
                 "added " + user,
-                calls.unary(AccessMethods.changeUser(), request.build()).getHeader());
+                client.unary(AccessMethods.changeUser(), request.build()).getHeader());
     }
 }

@@ -29,9 +29,9 @@ final class UserList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<AccessUser> users = listing("users", COLUMNS);
-        users.add(calls.unary(AccessMethods.listUsers(), ListUsersRequest.getDefaultInstance())
+        users.add(client.unary(AccessMethods.listUsers(), ListUsersRequest.getDefaultInstance())
                 .getUsersList());
         return users.print("no users");
     }

@@ -24,13 +24,13 @@ final class UserPasswd extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ChangeUserRequest request = ChangeUserRequest.newBuilder()
                 .setName(user)
                 .setPassword(password.readNew(context, user))
                 .build();
         return printConfirmation(
                 "changed the password of " + user,
-                calls.unary(AccessMethods.changeUser(), request).getHeader());
+                client.unary(AccessMethods.changeUser(), request).getHeader());
     }
 }

@@ -20,10 +20,10 @@ final class UserRemove extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         DeleteUserRequest request = DeleteUserRequest.newBuilder().setName(name).build();
         return printConfirmation(
                 "removed " + name,
-                calls.unary(AccessMethods.deleteUser(), request).getHeader());
+                client.unary(AccessMethods.deleteUser(), request).getHeader());
     }
 }

@@ -24,11 +24,11 @@ abstract class UserRoles extends CallCommand {
     }
 
     @Override
-    protected final int run(BlockingClient calls) throws IOException {
+    protected final int run(BlockingClient client) throws IOException {
         ChangeUserRequest request = change(ChangeUserRequest.newBuilder().setName(user));
         return printConfirmation(
                 confirmation(String.join(", ", roles)),
-                calls.unary(AccessMethods.changeUser(), request).getHeader());
+                client.unary(AccessMethods.changeUser(), request).getHeader());
     }
 
     /** Completes the request that adds or removes the roles. */

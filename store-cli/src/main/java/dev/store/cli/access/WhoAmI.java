@@ -21,8 +21,8 @@ public final class WhoAmI extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        WhoAmIResponse me = calls.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance());
+    protected int run(BlockingClient client) throws IOException {
+        WhoAmIResponse me = client.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance());
         String mode = AccessModeCommand.ModeName.of(me.getMode());
         if (json()) {
             Json document = new Json().object().field("principal", me.getPrincipal());

@@ -18,7 +18,7 @@ final class GrpcHealthCheck {
 
     private GrpcHealthCheck() {}
 
-    static boolean isServing(BlockingClient calls) {
-        return calls.unary(CHECK, Empty.getDefaultInstance()).getValue() == SERVING;
+    static boolean isServing(BlockingClient client) {
+        return client.unary(CHECK, Empty.getDefaultInstance()).getValue() == SERVING;
     }
 }

@@ -103,12 +103,12 @@ final class LocalSecurity {
             return;
         }
         if (!Files.exists(pendingToken())) {
-            try (BlockingClient calls = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
-                savePendingToken(newToken(calls));
+            try (BlockingClient client = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
+                savePendingToken(newToken(client));
             }
         }
-        try (BlockingClient calls = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
-            var unused = calls.unary(
+        try (BlockingClient client = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
+            var unused = client.unary(
                     AccessMethods.setMode(),
                     SetAccessModeRequest.newBuilder()
                             .setMode(AccessMode.ACCESS_MODE_ENFORCE)
@@ -127,22 +127,22 @@ final class LocalSecurity {
         Files.move(part, pendingToken(), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static String newToken(BlockingClient calls) {
+    private static String newToken(BlockingClient client) {
         CreateTokenRequest request = CreateTokenRequest.newBuilder()
                 .setName(ADMINISTRATOR)
                 .addRoles(ADMINISTRATOR)
                 .build();
         try {
-            return calls.unary(AccessMethods.createToken(), request).getSecret();
+            return client.unary(AccessMethods.createToken(), request).getSecret();
         } catch (StoreException e) {
             if (e.code() != ErrorCode.TOKEN_EXISTS) {
                 throw e;
             }
             // The token is left over from a start that was interrupted before it saved the secret.
-            var unused = calls.unary(
+            var unused = client.unary(
                     AccessMethods.revokeToken(),
                     RevokeTokenRequest.newBuilder().setName(ADMINISTRATOR).build());
-            return calls.unary(AccessMethods.createToken(), request).getSecret();
+            return client.unary(AccessMethods.createToken(), request).getSecret();
         }
     }
 }

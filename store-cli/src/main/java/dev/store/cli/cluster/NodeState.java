@@ -26,8 +26,8 @@ record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, bool
     }
 
     static NodeState query(LocalNode node, long pid, Credentials credentials) {
-        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
-            return new NodeState(node, pid, calls.unary(Methods.status(), StatusRequest.getDefaultInstance()), false);
+        try (BlockingClient client = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
+            return new NodeState(node, pid, client.unary(Methods.status(), StatusRequest.getDefaultInstance()), false);
         } catch (StoreException e) {
             boolean denied = e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAUTHENTICATED;
             return new NodeState(node, pid, null, denied && serving(node, credentials));
@@ -35,8 +35,8 @@ record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, bool
     }
 
     private static boolean serving(LocalNode node, Credentials credentials) {
-        try (BlockingClient calls = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
-            return GrpcHealthCheck.isServing(calls);
+        try (BlockingClient client = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
+            return GrpcHealthCheck.isServing(client);
         } catch (StoreException e) {
             return false;
         }

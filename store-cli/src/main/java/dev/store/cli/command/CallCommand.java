@@ -29,24 +29,24 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
     public final Integer call() {
         cluster.inherit(context.environment());
         return ErrorReporter.run(context, cluster.json(), () -> {
-            try (BlockingClient calls = calls()) {
-                return run(calls);
+            try (BlockingClient blockingClient = blockingClient()) {
+                return run(blockingClient);
             }
         });
     }
 
     /** Creates the client for this command. */
-    protected BlockingClient calls() {
-        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis());
+    protected BlockingClient blockingClient() {
+        return blockingClient(cluster.endpoints(context.environment()), cluster.timeoutMillis());
     }
 
     /** Creates a client for specific members or with a different timeout. */
-    protected final BlockingClient calls(List<Endpoint> members, long timeoutMillis) {
+    protected final BlockingClient blockingClient(List<Endpoint> members, long timeoutMillis) {
         return cluster.newClient(context, members, timeoutMillis);
     }
 
     /** Runs the command and returns its exit code. */
-    protected abstract int run(BlockingClient calls) throws IOException;
+    protected abstract int run(BlockingClient blockingClient) throws IOException;
 
     /** Creates a listing whose JSON output has the rows in the named array. */
     protected final <R> Listing<R> listing(String rows, Columns<R> columns) {

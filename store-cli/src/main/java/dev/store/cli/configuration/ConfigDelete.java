@@ -43,7 +43,7 @@ final class ConfigDelete extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (expect != null && entries.size() > 1) {
             throw new IllegalArgumentException("--expect with " + entries.size() + " entries (expected: one)");
         }
@@ -59,7 +59,7 @@ final class ConfigDelete extends CallCommand {
             }
             request.addDeletions(deletion);
         }
-        ConfigDeleteResponse response = calls.unary(ConfigMethods.delete(), request.build());
+        ConfigDeleteResponse response = client.unary(ConfigMethods.delete(), request.build());
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;
     }

@@ -52,8 +52,8 @@ final class ConfigDiff extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        ConfigDiffResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        ConfigDiffResponse response = client.unary(
                 ConfigMethods.diff(),
                 ConfigDiffRequest.newBuilder()
                         .setNamespace(namespace())

@@ -45,7 +45,7 @@ final class ConfigExport extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ExportDirectory target = new ExportDirectory(Path.of(directory));
         target.prepare(overwrite);
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
@@ -55,9 +55,9 @@ final class ConfigExport extends CallCommand {
         int count = 0;
         boolean more = true;
         while (more) {
-            ConfigListResponse page = calls.unary(ConfigMethods.list(), request.build());
+            ConfigListResponse page = client.unary(ConfigMethods.list(), request.build());
             for (ConfigEntry entry : page.getEntriesList()) {
-                target.write(withContent(calls, entry));
+                target.write(withContent(client, entry));
                 request.setAfter(entry.getKey());
                 count++;
             }
@@ -79,10 +79,10 @@ final class ConfigExport extends CallCommand {
     }
 
     /** Fetches the content if it is missing. Members of an earlier version list entries without it. */
-    private ConfigEntry withContent(BlockingClient calls, ConfigEntry entry) throws IOException {
+    private ConfigEntry withContent(BlockingClient client, ConfigEntry entry) throws IOException {
         return entry.getContent().size() == entry.getSizeBytes()
                 ? entry
-                : calls.unary(
+                : client.unary(
                                 ConfigMethods.get(),
                                 ConfigGetRequest.newBuilder()
                                         .setNamespace(namespace())

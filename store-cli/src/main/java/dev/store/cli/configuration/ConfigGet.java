@@ -51,7 +51,7 @@ final class ConfigGet extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigGetRequest.Builder request = ConfigGetRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())
@@ -62,7 +62,7 @@ final class ConfigGet extends CallCommand {
         if (identity.given()) {
             request.setSeenBy(identity.instance());
         }
-        ConfigGetResponse response = calls.unary(ConfigMethods.get(), request.build());
+        ConfigGetResponse response = client.unary(ConfigMethods.get(), request.build());
         if (json()) {
             Json json = new Json()
                     .object()

@@ -18,7 +18,7 @@ final class ConfigGrayAbort extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        return print(entry, calls.unary(ConfigMethods.abortGray(), endRequest(entry)), "aborted");
+    protected int run(BlockingClient client) throws IOException {
+        return print(entry, client.unary(ConfigMethods.abortGray(), endRequest(entry)), "aborted");
     }
 }

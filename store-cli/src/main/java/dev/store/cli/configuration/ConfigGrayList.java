@@ -43,9 +43,9 @@ final class ConfigGrayList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<ConfigGray> grays = listing("grays", COLUMNS);
-        grays.add(calls.unary(
+        grays.add(client.unary(
                         ConfigMethods.listGrays(),
                         ConfigListGraysRequest.newBuilder()
                                 .setNamespace(namespace())

@@ -42,17 +42,17 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         long millis = wait == null ? 0 : Durations.parseMillis("--wait", wait);
         long deadline = System.nanoTime() + millis * 1_000_000;
-        RolloutStatus receipts = new RolloutStatus(calls, namespace(), entry);
-        String late = millis > 0 ? receipts.await(deadline, true) : "";
+        RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
+        String late = millis > 0 ? rolloutStatus.await(deadline, true) : "";
         if (!late.isEmpty()) {
             throw new StoreException(ErrorCode.DEADLINE_EXCEEDED, "nothing was promoted; " + late);
         }
-        ConfigGrayResponse response = calls.unary(ConfigMethods.promoteGray(), endRequest(entry));
+        ConfigGrayResponse response = client.unary(ConfigMethods.promoteGray(), endRequest(entry));
         int code = print(entry, response, "promoted");
-        late = millis > 0 ? receipts.await(deadline, false) : "";
+        late = millis > 0 ? rolloutStatus.await(deadline, false) : "";
         if (late.isEmpty()) {
             return code;
         }

@@ -23,8 +23,8 @@ final class ConfigGrayRuleCommand extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        ConfigGrayResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        ConfigGrayResponse response = client.unary(
                 ConfigMethods.startGray(),
                 startRequest(rule).setKey(ConfigText.key(entry)).build());
         return print(entry, response, "gray");

@@ -37,11 +37,11 @@ final class ConfigGrayStart extends ConfigGrayChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigStartGrayRequest.Builder request = startRequest(rule);
         ConfigDraft draft = options.draft(context, target.entry, target.content);
         ConfigGrayResponse response =
-                calls.unary(ConfigMethods.startGray(), request.setDraft(draft).build());
+                client.unary(ConfigMethods.startGray(), request.setDraft(draft).build());
         ContentWarnings.fromServer(context, response.getWarningsList());
         ContentWarnings.emptyCanary(context, namespace(), draft);
         return print(target.entry, response, "gray");

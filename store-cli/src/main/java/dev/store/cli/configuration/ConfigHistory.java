@@ -45,8 +45,8 @@ public final class ConfigHistory extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        ConfigHistoryResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        ConfigHistoryResponse response = client.unary(
                 ConfigMethods.history(),
                 ConfigHistoryRequest.newBuilder()
                         .setNamespace(namespace())

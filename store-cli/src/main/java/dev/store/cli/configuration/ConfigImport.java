@@ -63,7 +63,7 @@ final class ConfigImport extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ExportDirectory source = new ExportDirectory(Path.of(directory));
         List<List<ConfigDraft>> releases = batches(source.read());
         warnAboutFiles("skipped", source.skipped(), "GROUP/NAME files");
@@ -81,7 +81,7 @@ final class ConfigImport extends CallCommand {
         List<ConfigOutcome> tried = new ArrayList<>();
         long revision = 0;
         for (List<ConfigDraft> drafts : releases) {
-            ConfigPublishResponse response = publish(calls, drafts, true);
+            ConfigPublishResponse response = publish(client, drafts, true);
             ContentWarnings.fromServer(context, response.getWarningsList());
             tried.addAll(response.getOutcomesList());
             drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
@@ -93,7 +93,7 @@ final class ConfigImport extends CallCommand {
         if (dryRun) {
             ConfigText.printOutcomes(this, revision, tried, true);
         } else {
-            publish(calls, releases);
+            publish(client, releases);
         }
         return ExitCode.OK;
     }
@@ -110,13 +110,13 @@ final class ConfigImport extends CallCommand {
     }
 
     /** Publishes the releases and reports each one immediately, because the next one may fail. */
-    private void publish(BlockingClient calls, List<List<ConfigDraft>> releases) throws IOException {
+    private void publish(BlockingClient client, List<List<ConfigDraft>> releases) throws IOException {
         List<ConfigOutcome> done = new ArrayList<>();
         long revision = 0;
         for (int i = 0; i < releases.size(); i++) {
             ConfigPublishResponse response;
             try {
-                response = publish(calls, releases.get(i), false);
+                response = publish(client, releases.get(i), false);
             } catch (StoreException e) {
                 if (i == 0) {
                     throw e;
@@ -140,9 +140,9 @@ final class ConfigImport extends CallCommand {
         }
     }
 
-    private ConfigPublishResponse publish(BlockingClient calls, List<ConfigDraft> drafts, boolean dry)
+    private ConfigPublishResponse publish(BlockingClient client, List<ConfigDraft> drafts, boolean dry)
             throws IOException {
-        return calls.unary(
+        return client.unary(
                 ConfigMethods.publish(),
                 ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace())

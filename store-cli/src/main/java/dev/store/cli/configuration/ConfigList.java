@@ -66,7 +66,7 @@ final class ConfigList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())
@@ -77,7 +77,7 @@ final class ConfigList extends CallCommand {
         Listing<ConfigEntry> entries = listing("entries", COLUMNS);
         boolean more = true;
         while (more) {
-            ConfigListResponse page = calls.unary(ConfigMethods.list(), request.build());
+            ConfigListResponse page = client.unary(ConfigMethods.list(), request.build());
             entries.add(page.getEntriesList());
             more = page.getMore();
             if (more) {

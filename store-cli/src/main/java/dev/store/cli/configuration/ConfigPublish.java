@@ -63,7 +63,7 @@ final class ConfigPublish extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -78,7 +78,7 @@ final class ConfigPublish extends CallCommand {
             ConfigDraft draft = more.draft(context, other.getKey(), null);
             request.addDrafts(draft);
         }
-        ConfigPublishResponse response = calls.unary(ConfigMethods.publish(), request.build());
+        ConfigPublishResponse response = client.unary(ConfigMethods.publish(), request.build());
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);
         ContentWarnings.fromServer(context, response.getWarningsList());
         ContentWarnings.emptied(context, namespace(), request.getDraftsList(), response.getOutcomesList(), dryRun);

@@ -42,9 +42,9 @@ final class ConfigReceipts extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        RolloutStatus receipts = new RolloutStatus(calls, namespace(), entry);
-        ConfigReceiptsResponse response = receipts.fetch();
+    protected int run(BlockingClient client) throws IOException {
+        RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
+        ConfigReceiptsResponse response = rolloutStatus.fetch();
         Listing<ConfigReceipt> listing = listing("receipts", COLUMNS);
         listing.add(response.getReceiptsList());
         listing.print("no subscribers", document -> {

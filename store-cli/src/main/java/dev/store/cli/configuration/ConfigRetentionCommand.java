@@ -54,7 +54,7 @@ final class ConfigRetentionCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (none == (versions != 0 || age != null)) {
             throw new IllegalArgumentException("retention (expected: --versions or --age, or else --default)");
         }
@@ -69,7 +69,7 @@ final class ConfigRetentionCommand extends CallCommand {
                     .setMaxVersions(versions)
                     .setMaxAgeMs(age == null ? 0 : Durations.parseMillis("--age", age)));
         }
-        ConfigSetRetentionResponse response = calls.unary(ConfigMethods.setRetention(), request.build());
+        ConfigSetRetentionResponse response = client.unary(ConfigMethods.setRetention(), request.build());
         return printConfirmation("retention of " + target + " set", response.getHeader());
     }
 }

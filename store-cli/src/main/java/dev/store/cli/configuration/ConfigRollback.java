@@ -46,7 +46,7 @@ final class ConfigRollback extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -57,7 +57,7 @@ final class ConfigRollback extends CallCommand {
         if (expect != null) {
             request.setExpectedVersion(expect);
         }
-        ConfigPublishResponse response = calls.unary(ConfigMethods.rollback(), request.build());
+        ConfigPublishResponse response = client.unary(ConfigMethods.rollback(), request.build());
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;
     }

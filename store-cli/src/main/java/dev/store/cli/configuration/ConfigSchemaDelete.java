@@ -21,8 +21,8 @@ final class ConfigSchemaDelete extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        var response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        var response = client.unary(
                 ConfigMethods.deleteSchema(),
                 ConfigDeleteSchemaRequest.newBuilder()
                         .setNamespace(namespace())

@@ -24,8 +24,8 @@ final class ConfigSchemaGet extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        for (ConfigSchema schema : calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        for (ConfigSchema schema : client.unary(
                         ConfigMethods.listSchemas(),
                         ConfigListSchemasRequest.newBuilder()
                                 .setNamespace(namespace())

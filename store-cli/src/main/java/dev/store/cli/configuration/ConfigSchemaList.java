@@ -40,9 +40,9 @@ final class ConfigSchemaList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<ConfigSchema> schemas = listing("schemas", COLUMNS);
-        schemas.add(calls.unary(
+        schemas.add(client.unary(
                         ConfigMethods.listSchemas(),
                         ConfigListSchemasRequest.newBuilder()
                                 .setNamespace(namespace())

@@ -57,8 +57,8 @@ final class ConfigSchemaSet extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        ConfigSetSchemaResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        ConfigSetSchemaResponse response = client.unary(
                 ConfigMethods.setSchema(),
                 ConfigSetSchemaRequest.newBuilder()
                         .setNamespace(namespace())

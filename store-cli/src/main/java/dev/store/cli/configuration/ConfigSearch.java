@@ -64,7 +64,7 @@ final class ConfigSearch extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigSearchRequest.Builder request = ConfigSearchRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())
@@ -75,7 +75,7 @@ final class ConfigSearch extends CallCommand {
         Listing<ConfigMatch> matches = listing("matches", COLUMNS);
         boolean more = true;
         while (more) {
-            ConfigSearchResponse page = calls.unary(ConfigMethods.search(), request.build());
+            ConfigSearchResponse page = client.unary(ConfigMethods.search(), request.build());
             matches.add(page.getMatchesList());
             request.setAfter(page.getLast()).setAfterLine(page.getLastLine());
             more = page.getMore();

@@ -17,18 +17,18 @@ final class RolloutStatus {
     /** After this time, the subscribers of a failed member have reconnected to another member. */
     private static final long UNRESPONSIVE_GRACE_MILLIS = 10_000;
 
-    private final BlockingClient calls;
+    private final BlockingClient client;
     private final String namespace;
     private final String entry;
 
-    RolloutStatus(BlockingClient calls, String namespace, String entry) {
-        this.calls = calls;
+    RolloutStatus(BlockingClient client, String namespace, String entry) {
+        this.client = client;
         this.namespace = namespace;
         this.entry = entry;
     }
 
     ConfigReceiptsResponse fetch() {
-        return calls.unary(
+        return client.unary(
                 ConfigMethods.receipts(),
                 ConfigReceiptsRequest.newBuilder()
                         .setNamespace(namespace)

@@ -113,7 +113,7 @@ public final class ContextsFile {
     }
 
     /** Replaces the file atomically. */
-    public void write(ClusterContexts clusters) throws IOException {
+    public void write(ClusterContexts contexts) throws IOException {
         if (path == null) {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
@@ -138,7 +138,7 @@ public final class ContextsFile {
         Path part = Files.createTempFile(directory, "contexts", ".part");
         try {
             restrict(part, OWNER_ONLY);
-            Files.writeString(part, text(clusters));
+            Files.writeString(part, text(contexts));
             Files.move(part, real, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(part);
@@ -154,13 +154,13 @@ public final class ContextsFile {
         }
     }
 
-    private static String text(ClusterContexts clusters) {
+    private static String text(ClusterContexts contexts) {
         StringBuilder text = new StringBuilder("# Written by `store context` and `store login`. It holds tokens.\n");
-        if (!clusters.current().isEmpty()) {
-            text.append("current: ").append(quoted(clusters.current())).append('\n');
+        if (!contexts.current().isEmpty()) {
+            text.append("current: ").append(quoted(contexts.current())).append('\n');
         }
         text.append("contexts:\n");
-        clusters.all().forEach((name, known) -> {
+        contexts.all().forEach((name, known) -> {
             text.append("  ").append(name).append(":\n");
             for (String field : ClusterContext.FIELDS) {
                 if (!known.get(field).isEmpty()) {

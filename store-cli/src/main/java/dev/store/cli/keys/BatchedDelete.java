@@ -24,7 +24,7 @@ final class BatchedDelete {
     /** Members accept larger deletes, but those can block all other writes for seconds. */
     static final int MAX_KEYS_PER_WRITE = 100_000;
 
-    private final BlockingClient calls;
+    private final BlockingClient client;
     private final DeleteRequest original;
     private final LongConsumer progress;
 
@@ -34,14 +34,14 @@ final class BatchedDelete {
      * @param original the request that is too large for one write
      * @param progress receives the number of keys deleted so far
      */
-    BatchedDelete(BlockingClient calls, DeleteRequest original, LongConsumer progress) {
-        this.calls = calls;
+    BatchedDelete(BlockingClient client, DeleteRequest original, LongConsumer progress) {
+        this.client = client;
         this.original = original;
         this.progress = progress;
     }
 
     /** Returns how many keys the request would delete, or 0 if the member does not support counting. */
-    static long count(BlockingClient calls, DeleteRequest deletion) {
+    static long count(BlockingClient client, DeleteRequest deletion) {
         try {
             RangeRequest request = RangeRequest.newBuilder()
                     .setNamespace(deletion.getNamespace())
@@ -49,7 +49,7 @@ final class BatchedDelete {
                             .setKeys(deletion.getDelete().getKeys())
                             .setCountOnly(true))
                     .build();
-            return calls.unary(Methods.range(), request).getResult().getCount();
+            return client.unary(Methods.range(), request).getResult().getCount();
         } catch (StoreException e) {
             if (e.code() != ErrorCode.UNIMPLEMENTED) {
                 throw e;
@@ -69,7 +69,7 @@ final class BatchedDelete {
             // starts at that key.
             ByteString to =
                     page.getMore() ? page.getEntries(page.getEntriesCount() - 1).getKey() : span.getEnd();
-            DeleteResponse response = calls.unary(
+            DeleteResponse response = client.unary(
                     Methods.delete(),
                     original.toBuilder()
                             .setOperation(OperationIds.next())
@@ -96,7 +96,7 @@ final class BatchedDelete {
                 .setNamespace(original.getNamespace())
                 .setRange(range)
                 .build();
-        return calls.unary(Methods.range(), request).getResult();
+        return client.unary(Methods.range(), request).getResult();
     }
 
     private static KeySelector keys(ByteString from, ByteString to) {

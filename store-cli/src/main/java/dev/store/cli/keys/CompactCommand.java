@@ -38,14 +38,14 @@ public final class CompactCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         CompactRequest request = CompactRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setRevision(revision)
                 .setWaitPhysical(physical)
                 .build();
-        CompactResponse response = calls.unary(Methods.compact(), request);
+        CompactResponse response = client.unary(Methods.compact(), request);
         if (json()) {
             context.println(new Json()
                     .object()

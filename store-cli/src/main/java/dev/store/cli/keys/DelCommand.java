@@ -66,7 +66,7 @@ public final class DelCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -75,7 +75,7 @@ public final class DelCommand extends CallCommand {
                         .setReturnPrevious(previous)
                         .addAllRequiredLocks(RequiredLocks.parse(requiredLocks)))
                 .build();
-        DeleteResponse response = delete(calls, request);
+        DeleteResponse response = delete(client, request);
         DeleteResult result = response.getResult();
         long revision = response.getHeader().getRevision();
         if (json()) {
@@ -104,24 +104,24 @@ public final class DelCommand extends CallCommand {
         return ExitCode.OK;
     }
 
-    private DeleteResponse delete(BlockingClient calls, DeleteRequest request) {
+    private DeleteResponse delete(BlockingClient client, DeleteRequest request) {
         boolean many = !request.getDelete().getKeys().hasKey();
-        if (many && !previous && BatchedDelete.count(calls, request) > BatchedDelete.MAX_KEYS_PER_WRITE) {
-            return deleteInBatches(calls, request);
+        if (many && !previous && BatchedDelete.count(client, request) > BatchedDelete.MAX_KEYS_PER_WRITE) {
+            return deleteInBatches(client, request);
         }
         try {
-            return calls.unary(Methods.delete(), request);
+            return client.unary(Methods.delete(), request);
         } catch (StoreException e) {
             if (e.code() != ErrorCode.TOO_LARGE || !many) {
                 throw e;
             }
-            return deleteInBatches(calls, request);
+            return deleteInBatches(client, request);
         }
     }
 
-    private DeleteResponse deleteInBatches(BlockingClient calls, DeleteRequest request) {
+    private DeleteResponse deleteInBatches(BlockingClient client, DeleteRequest request) {
         context.err().println("store: too many keys to delete at one revision; deleting them in batches");
-        return new BatchedDelete(calls, request, this::showProgress).run();
+        return new BatchedDelete(client, request, this::showProgress).run();
     }
 
     private void showProgress(long deleted) {

@@ -56,10 +56,10 @@ public final class GetCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (keys.many() || range.needsRange()) {
             RangePrinter printer = new RangePrinter(context, json(), range, printValueOnly);
-            return new RangeRead(calls, namespace(), read.options(), range).print(keys.selector(), printer);
+            return new RangeRead(client, namespace(), read.options(), range).print(keys.selector(), printer);
         }
         GetRequest request = GetRequest.newBuilder()
                 .setNamespace(namespace())
@@ -67,7 +67,7 @@ public final class GetCommand extends CallCommand {
                 .setRead(read.options())
                 .setRevision(range.revision)
                 .build();
-        GetResponse response = calls.unary(Methods.get(), request);
+        GetResponse response = client.unary(Methods.get(), request);
         long revision = response.getHeader().getRevision();
         if (json()) {
             Json document = new Json();

@@ -93,7 +93,7 @@ public final class PutCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         PutRequest request = PutRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -107,7 +107,7 @@ public final class PutCommand extends CallCommand {
                         .setAppendRevision(sequential)
                         .addAllRequiredLocks(RequiredLocks.parse(requiredLocks)))
                 .build();
-        PutResponse response = calls.unary(Methods.put(), request);
+        PutResponse response = client.unary(Methods.put(), request);
         long revision = response.getHeader().getRevision();
         if (json()) {
             Json document = new Json();

@@ -49,12 +49,12 @@ public final class RangeCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (!keys.many()) {
             keys.fromKey = true;
         }
         RangePrinter printer = new RangePrinter(context, json(), range, printValueOnly);
-        return new RangeRead(calls, namespace(), read.options(), range).print(keys.selector(), printer);
+        return new RangeRead(client, namespace(), read.options(), range).print(keys.selector(), printer);
     }
 
     @Override

@@ -13,13 +13,13 @@ import java.io.IOException;
 
 /** Reads keys page by page, all at the revision of the first page. */
 final class RangeRead {
-    private final BlockingClient calls;
+    private final BlockingClient client;
     private final String namespace;
     private final ReadOptions read;
     private final RangeFlags flags;
 
-    RangeRead(BlockingClient calls, String namespace, ReadOptions read, RangeFlags flags) {
-        this.calls = calls;
+    RangeRead(BlockingClient client, String namespace, ReadOptions read, RangeFlags flags) {
+        this.client = client;
         this.namespace = namespace;
         this.read = read;
         this.flags = flags;
@@ -57,7 +57,7 @@ final class RangeRead {
     }
 
     private RangeResult page(Range.Builder range) {
-        return calls.unary(
+        return client.unary(
                         Methods.range(),
                         RangeRequest.newBuilder()
                                 .setNamespace(namespace)

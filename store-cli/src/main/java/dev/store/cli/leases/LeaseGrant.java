@@ -39,14 +39,14 @@ final class LeaseGrant extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setTtlMs(Durations.parseMillis("TTL", ttl))
                 .setLeaseId(id)
                 .build();
-        LeaseGrantResponse response = calls.unary(Methods.leaseGrant(), request);
+        LeaseGrantResponse response = client.unary(Methods.leaseGrant(), request);
         if (json()) {
             context.println(new Json()
                     .object()

@@ -32,12 +32,12 @@ final class LeaseList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<LeaseInfo> leases = listing("leases", COLUMNS);
         long after = 0;
         boolean more = true;
         while (more) {
-            LeaseListResponse page = calls.unary(Methods.leaseList(), request(after));
+            LeaseListResponse page = client.unary(Methods.leaseList(), request(after));
             leases.add(page.getLeasesList());
             more = page.getMore();
             after = more ? page.getLeases(page.getLeasesCount() - 1).getLeaseId() : 0;

@@ -25,13 +25,13 @@ final class LeaseRevoke extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setLeaseId(id)
                 .build();
-        LeaseRevokeResponse response = calls.unary(Methods.leaseRevoke(), request);
+        LeaseRevokeResponse response = client.unary(Methods.leaseRevoke(), request);
         long revision = response.getHeader().getRevision();
         if (json()) {
             context.println(new Json()

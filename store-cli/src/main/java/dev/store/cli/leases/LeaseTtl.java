@@ -29,13 +29,13 @@ final class LeaseTtl extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setNamespace(namespace())
                 .setLeaseId(id)
                 .setKeys(keys)
                 .build();
-        LeaseTimeToLiveResponse response = calls.unary(Methods.leaseTimeToLive(), request);
+        LeaseTimeToLiveResponse response = client.unary(Methods.leaseTimeToLive(), request);
         if (json()) {
             Json document = new Json()
                     .object()

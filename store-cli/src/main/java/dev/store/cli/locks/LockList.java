@@ -37,7 +37,7 @@ final class LockList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<LockSummary> locks = listing("locks", COLUMNS);
         ListLocksRequest.Builder request = ListLocksRequest.newBuilder()
                 .setNamespace(namespace())
@@ -45,7 +45,7 @@ final class LockList extends CallCommand {
                 .setRead(read.options());
         boolean more = true;
         while (more) {
-            ListLocksResponse page = calls.unary(Methods.listLocks(), request.build());
+            ListLocksResponse page = client.unary(Methods.listLocks(), request.build());
             locks.add(page.getLocksList());
             more = page.getMore();
             if (more) {

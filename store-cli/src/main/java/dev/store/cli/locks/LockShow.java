@@ -51,8 +51,8 @@ final class LockShow extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        DescribeLockResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        DescribeLockResponse response = client.unary(
                 Methods.describeLock(),
                 DescribeLockRequest.newBuilder()
                         .setNamespace(namespace())

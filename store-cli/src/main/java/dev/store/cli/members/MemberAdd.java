@@ -46,8 +46,8 @@ final class MemberAdd extends MemberChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        MemberChangeResponse response = calls.unary(
+    protected int run(BlockingClient grpcClient) throws IOException {
+        MemberChangeResponse response = grpcClient.unary(
                 Methods.addLearner(),
                 AddLearnerRequest.newBuilder()
                         .setName(name)

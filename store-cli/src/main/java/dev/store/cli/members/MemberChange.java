@@ -16,7 +16,7 @@ abstract class MemberChange extends CallCommand {
     }
 
     @Override
-    protected BlockingClient calls() {
-        return calls(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
+    protected BlockingClient blockingClient() {
+        return blockingClient(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
     }
 }

@@ -17,8 +17,8 @@ final class MemberList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        MembersResponse response = calls.unary(Methods.members(), MembersRequest.getDefaultInstance());
+    protected int run(BlockingClient client) throws IOException {
+        MembersResponse response = client.unary(Methods.members(), MembersRequest.getDefaultInstance());
         return MemberTable.print(context, json(), response.getMembersList());
     }
 }

@@ -20,8 +20,8 @@ final class MemberPromote extends MemberChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        MemberChangeResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        MemberChangeResponse response = client.unary(
                 Methods.promote(), PromoteRequest.newBuilder().setName(name).build());
         return MemberTable.print(context, json(), response.getMembersList());
     }

@@ -23,8 +23,8 @@ final class MemberRemove extends MemberChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        MemberChangeResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        MemberChangeResponse response = client.unary(
                 Methods.remove(), RemoveRequest.newBuilder().setName(name).build());
         return MemberTable.print(context, json(), response.getMembersList());
     }

@@ -28,8 +28,8 @@ final class MemberTransferLeader extends MemberChange {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        TransferLeadershipResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        TransferLeadershipResponse response = client.unary(
                 Methods.transferLeadership(),
                 TransferLeadershipRequest.newBuilder()
                         .setName(name == null ? "" : name)

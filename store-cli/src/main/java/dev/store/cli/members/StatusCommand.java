@@ -112,9 +112,9 @@ public final class StatusCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         List<Report> reports = new ArrayList<>();
-        List<Endpoint> endpoints = endpoints(calls);
+        List<Endpoint> endpoints = endpoints(client);
         for (Endpoint endpoint : endpoints) {
             reports.add(query(endpoint, cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER)));
         }
@@ -128,12 +128,12 @@ public final class StatusCommand extends CallCommand {
         return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
-    private List<Endpoint> endpoints(BlockingClient calls) {
+    private List<Endpoint> endpoints(BlockingClient client) {
         if (!wholeCluster) {
             return cluster.endpoints(context.environment());
         }
         List<Endpoint> endpoints = new ArrayList<>();
-        for (Member member : calls.unary(Methods.members(), MembersRequest.getDefaultInstance())
+        for (Member member : client.unary(Methods.members(), MembersRequest.getDefaultInstance())
                 .getMembersList()) {
             endpoints.add(Endpoint.parse(member.getClientEndpoint()));
         }
@@ -141,7 +141,7 @@ public final class StatusCommand extends CallCommand {
     }
 
     private Report query(Endpoint endpoint, long timeoutMillis) {
-        try (BlockingClient one = calls(List.of(endpoint), timeoutMillis)) {
+        try (BlockingClient one = blockingClient(List.of(endpoint), timeoutMillis)) {
             return new Report(endpoint, one.unary(Methods.status(), StatusRequest.getDefaultInstance()), null);
         } catch (StoreException e) {
             return new Report(endpoint, null, e);

@@ -51,9 +51,9 @@ final class NamespaceList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<NamespaceUse> namespaces = listing("namespaces", COLUMNS);
-        namespaces.add(calls.unary(
+        namespaces.add(client.unary(
                         QuotaMethods.list(),
                         ListQuotasRequest.newBuilder().setAll(!limited).build())
                 .getNamespacesList());

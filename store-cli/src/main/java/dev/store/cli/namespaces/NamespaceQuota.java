@@ -92,8 +92,8 @@ final class NamespaceQuota extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        Quota before = currentQuota(calls);
+    protected int run(BlockingClient client) throws IOException {
+        Quota before = currentQuota(client);
         Quota.Builder quota = before.toBuilder();
         change(keys, quota::setKeys);
         change(bytes, quota::setBytes);
@@ -105,7 +105,7 @@ final class NamespaceQuota extends CallCommand {
             show(after);
             return ExitCode.OK;
         }
-        SetQuotaResponse response = calls.unary(
+        SetQuotaResponse response = client.unary(
                 QuotaMethods.set(),
                 SetQuotaRequest.newBuilder()
                         .setNamespace(targetNamespace)
@@ -120,8 +120,8 @@ final class NamespaceQuota extends CallCommand {
         return ExitCode.OK;
     }
 
-    private Quota currentQuota(BlockingClient calls) throws IOException {
-        return calls
+    private Quota currentQuota(BlockingClient client) throws IOException {
+        return client
                 .unary(
                         QuotaMethods.list(),
                         ListQuotasRequest.newBuilder()

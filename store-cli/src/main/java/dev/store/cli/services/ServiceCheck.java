@@ -64,17 +64,17 @@ final class ServiceCheck extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         String reported = status;
         if (check.isEmpty() != (reported == null)) {
             throw new IllegalArgumentException(
                     "--status and CHECK (expected: both to report a status, or neither to show the checks)");
         }
-        return reported == null ? show(calls) : report(calls, reported);
+        return reported == null ? show(client) : report(client, reported);
     }
 
-    private int report(BlockingClient calls, String reported) throws IOException {
-        UpdateCheckResponse response = calls.unary(
+    private int report(BlockingClient client, String reported) throws IOException {
+        UpdateCheckResponse response = client.unary(
                 Methods.updateCheck(),
                 UpdateCheckRequest.newBuilder()
                         .setNamespace(namespace())
@@ -98,8 +98,8 @@ final class ServiceCheck extends CallCommand {
         return ExitCode.OK;
     }
 
-    private int show(BlockingClient calls) throws IOException {
-        ResolveResponse response = calls.unary(
+    private int show(BlockingClient client) throws IOException {
+        ResolveResponse response = client.unary(
                 Methods.resolve(),
                 ResolveRequest.newBuilder()
                         .setNamespace(namespace())

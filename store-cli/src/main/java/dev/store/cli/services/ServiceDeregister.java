@@ -24,8 +24,8 @@ final class ServiceDeregister extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        DeregisterResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        DeregisterResponse response = client.unary(
                 Methods.deregister(),
                 DeregisterRequest.newBuilder()
                         .setNamespace(namespace())

@@ -36,8 +36,8 @@ final class ServiceDrain extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        UpdateInstanceResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        UpdateInstanceResponse response = client.unary(
                 Methods.updateInstance(),
                 UpdateInstanceRequest.newBuilder()
                         .setNamespace(namespace())

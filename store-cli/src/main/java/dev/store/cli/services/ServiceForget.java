@@ -26,8 +26,8 @@ final class ServiceForget extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        ForgetServiceResponse response = calls.unary(
+    protected int run(BlockingClient client) throws IOException {
+        ForgetServiceResponse response = client.unary(
                 Methods.forgetService(),
                 ForgetServiceRequest.newBuilder()
                         .setNamespace(namespace())

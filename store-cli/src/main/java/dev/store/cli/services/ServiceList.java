@@ -44,14 +44,14 @@ final class ServiceList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         Listing<ServiceSummary> services = listing("services", COLUMNS);
         ListServicesRequest.Builder request =
                 ListServicesRequest.newBuilder().setNamespace(namespace()).setPrefix(prefix);
         read.options().ifPresent(request::setRead);
         boolean more = true;
         while (more) {
-            ListServicesResponse page = calls.unary(Methods.listServices(), request.build());
+            ListServicesResponse page = client.unary(Methods.listServices(), request.build());
             services.add(page.getServicesList());
             more = page.getMore();
             if (more) {

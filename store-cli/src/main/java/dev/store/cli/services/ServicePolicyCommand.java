@@ -139,20 +139,20 @@ final class ServicePolicyCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         List<Consumer<ServicePolicy.Builder>> changes = changes();
         if (clear && !changes.isEmpty()) {
             throw new IllegalArgumentException("--clear: combined with other settings (expected: --clear alone)");
         }
         if (clear) {
-            return set(calls, null);
+            return set(client, null);
         }
         if (changes.isEmpty()) {
-            return show(calls);
+            return show(client);
         }
-        ServicePolicy.Builder policy = current(calls).getPolicy().toBuilder();
+        ServicePolicy.Builder policy = current(client).getPolicy().toBuilder();
         changes.forEach(change -> change.accept(policy));
-        return set(calls, policy.build());
+        return set(client, policy.build());
     }
 
     private List<Consumer<ServicePolicy.Builder>> changes() {
@@ -212,8 +212,8 @@ final class ServicePolicyCommand extends CallCommand {
                         .replace('_', '-');
     }
 
-    private ResolveResponse current(BlockingClient calls) throws IOException {
-        return calls.unary(
+    private ResolveResponse current(BlockingClient client) throws IOException {
+        return client.unary(
                 Methods.resolve(),
                 ResolveRequest.newBuilder()
                         .setNamespace(namespace())
@@ -224,7 +224,7 @@ final class ServicePolicyCommand extends CallCommand {
                         .build());
     }
 
-    private int set(BlockingClient calls, @Nullable ServicePolicy policy) throws IOException {
+    private int set(BlockingClient client, @Nullable ServicePolicy policy) throws IOException {
         SetPolicyRequest.Builder request = SetPolicyRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -232,12 +232,12 @@ final class ServicePolicyCommand extends CallCommand {
         if (policy != null) {
             request.setPolicy(policy);
         }
-        SetPolicyResponse response = calls.unary(Methods.setPolicy(), request.build());
+        SetPolicyResponse response = client.unary(Methods.setPolicy(), request.build());
         return printConfirmation(policy == null ? "cleared" : "set", response.getHeader());
     }
 
-    private int show(BlockingClient calls) throws IOException {
-        ResolveResponse response = current(calls);
+    private int show(BlockingClient client) throws IOException {
+        ResolveResponse response = current(client);
         if (!response.getKnown()) {
             context.err().println("store: no such service: " + service);
             return ExitCode.NO;

@@ -110,7 +110,7 @@ final class ServiceResolve extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ResolveRequest.Builder request = ResolveRequest.newBuilder()
                 .setNamespace(namespace())
                 .setService(service)
@@ -125,7 +125,7 @@ final class ServiceResolve extends CallCommand {
                 .setEvery(every);
         statuses.forEach(status -> request.addStatuses(ServiceText.status("--status", status)));
         read.options().ifPresent(request::setRead);
-        ResolveResponse response = calls.unary(Methods.resolve(), request.build());
+        ResolveResponse response = client.unary(Methods.resolve(), request.build());
         print(response);
         return response.getInstancesCount() > 0 ? ExitCode.OK : ExitCode.NO;
     }

@@ -58,7 +58,7 @@ final class SnapshotSave extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException("FILE: " + file + " is a directory (expected: a file)");
         }
@@ -71,7 +71,7 @@ final class SnapshotSave extends CallCommand {
         }
         try (SnapshotDownload download = new SnapshotDownload(SnapshotTarget.open(file), context)) {
             try {
-                save(calls, download, true);
+                save(client, download, true);
                 return ExitCode.OK;
             } catch (StoreException e) {
                 if (!stale || !e.code().retryable()) {
@@ -79,7 +79,7 @@ final class SnapshotSave extends CallCommand {
                 }
                 if (download.bytes() == 0) {
                     // The reader of a pipe would take closing and reopening it for the end of the data.
-                    save(calls, download, false);
+                    save(client, download, false);
                     return ExitCode.OK;
                 }
                 if (SnapshotTarget.isStream(file)) {
@@ -88,7 +88,7 @@ final class SnapshotSave extends CallCommand {
             }
         }
         try (SnapshotDownload download = new SnapshotDownload(SnapshotTarget.open(file), context)) {
-            save(calls, download, false);
+            save(client, download, false);
         }
         return ExitCode.OK;
     }
@@ -106,8 +106,8 @@ final class SnapshotSave extends CallCommand {
         };
     }
 
-    private void save(BlockingClient calls, SnapshotDownload download, boolean onlyCurrent) throws IOException {
-        calls.stream(
+    private void save(BlockingClient client, SnapshotDownload download, boolean onlyCurrent) throws IOException {
+        client.stream(
                 Methods.snapshot(),
                 SnapshotRequest.newBuilder()
                         .setOnlyCurrent(onlyCurrent)
@@ -116,7 +116,7 @@ final class SnapshotSave extends CallCommand {
                 IDLE_TIMEOUT_MILLIS,
                 (SnapshotChunk chunk) -> download.add(chunk));
         download.complete();
-        String summary = summary(calls, download);
+        String summary = summary(client, download);
         if (SnapshotTarget.isStream(file)) {
             context.err().println(summary); // Standard output may carry the snapshot.
         } else {
@@ -124,12 +124,12 @@ final class SnapshotSave extends CallCommand {
         }
         if (download.maybeBehind()) {
             context.err()
-                    .println("The cluster has no quorum: this is the local state of " + calls.endpoint()
+                    .println("The cluster has no quorum: this is the local state of " + client.endpoint()
                             + ". The latest writes may be missing.");
         }
     }
 
-    private String summary(BlockingClient calls, SnapshotDownload download) {
+    private String summary(BlockingClient client, SnapshotDownload download) {
         if (json()) {
             return new Json()
                     .object()
@@ -137,7 +137,7 @@ final class SnapshotSave extends CallCommand {
                     .field("bytes", download.bytes())
                     .field("sha256", download.sha256())
                     .field("revision", download.revision())
-                    .field("endpoint", calls.endpoint().toString())
+                    .field("endpoint", client.endpoint().toString())
                     .field("maybe_behind", download.maybeBehind())
                     .endObject()
                     .take();

@@ -25,9 +25,9 @@ final class PolicyEntries {
     }
 
     /** Makes a configuration call, and rewords a not-found error in terms of the service instead of the entry. */
-    static <Q extends MessageLite, R extends MessageLite> R call(BlockingClient calls, Method<Q, R> method, Q request) {
+    static <Q extends MessageLite, R extends MessageLite> R call(BlockingClient client, Method<Q, R> method, Q request) {
         try {
-            return calls.unary(method, request);
+            return client.unary(method, request);
         } catch (StoreException e) {
             String message = String.valueOf(e.getMessage());
             String start = "entry: " + GROUP + "/";

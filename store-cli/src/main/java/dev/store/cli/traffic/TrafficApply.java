@@ -69,7 +69,7 @@ final class TrafficApply extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (file.isEmpty()) {
             boolean isFile = service != null && service.contains(".");
             throw new IllegalArgumentException("no file (expected: -f " + (isFile ? service : "FILE") + ")");
@@ -93,10 +93,10 @@ final class TrafficApply extends CallCommand {
                     .setKeepLabels(true)
                     .setKeepDescription(true));
         }
-        ConfigPublishResponse response = calls.unary(ConfigMethods.publish(), request.build());
+        ConfigPublishResponse response = client.unary(ConfigMethods.publish(), request.build());
         Map<String, List<String>> notes = new LinkedHashMap<>();
         for (PolicyFile.Policy policy : policies) {
-            notes.put(policy.service(), notes(calls, policy));
+            notes.put(policy.service(), notes(client, policy));
         }
         PolicyEntries.print(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun, notes);
         return ExitCode.OK;
@@ -105,9 +105,9 @@ final class TrafficApply extends CallCommand {
     /**
      * Returns the server's notes on a valid policy, for example about a destination service that does not exist yet.
      */
-    private List<String> notes(BlockingClient calls, PolicyFile.Policy policy) {
+    private List<String> notes(BlockingClient client, PolicyFile.Policy policy) {
         try {
-            return calls.unary(
+            return client.unary(
                             TrafficMethods.explain(),
                             TrafficExplainRequest.newBuilder()
                                     .setNamespace(namespace())

@@ -34,7 +34,7 @@ final class TrafficDelete extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigDeleteRequest.Builder request = ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -42,7 +42,7 @@ final class TrafficDelete extends CallCommand {
                 .setComment(authorOptions.comment);
         services.forEach(
                 service -> request.addDeletions(ConfigDeletion.newBuilder().setKey(PolicyEntries.key(service))));
-        ConfigDeleteResponse response = PolicyEntries.call(calls, ConfigMethods.delete(), request.build());
+        ConfigDeleteResponse response = PolicyEntries.call(client, ConfigMethods.delete(), request.build());
         PolicyEntries.print(this, response.getHeader().getRevision(), response.getOutcomesList(), false, Map.of());
         return ExitCode.OK;
     }

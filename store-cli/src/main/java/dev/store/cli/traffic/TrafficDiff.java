@@ -46,9 +46,9 @@ final class TrafficDiff extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigDiffResponse response = PolicyEntries.call(
-                calls,
+                client,
                 ConfigMethods.diff(),
                 ConfigDiffRequest.newBuilder()
                         .setNamespace(namespace())

@@ -98,7 +98,7 @@ final class TrafficExplain extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (path.isEmpty()) {
             throw new IllegalArgumentException("PATH: missing (expected: a path such as /pay)");
         }
@@ -117,7 +117,7 @@ final class TrafficExplain extends CallCommand {
         if (file != null) {
             request.setPolicy(PolicyFile.of(context, file, service).text());
         }
-        TrafficExplainResponse response = calls.unary(TrafficMethods.explain(), request.build());
+        TrafficExplainResponse response = client.unary(TrafficMethods.explain(), request.build());
         if (json()) {
             context.println(json(response));
         } else {

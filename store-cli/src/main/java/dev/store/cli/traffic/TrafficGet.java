@@ -34,9 +34,9 @@ final class TrafficGet extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigGetResponse response = PolicyEntries.call(
-                calls,
+                client,
                 ConfigMethods.get(),
                 ConfigGetRequest.newBuilder()
                         .setNamespace(namespace())

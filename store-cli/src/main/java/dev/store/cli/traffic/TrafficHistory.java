@@ -37,9 +37,9 @@ final class TrafficHistory extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigHistoryResponse response = PolicyEntries.call(
-                calls,
+                client,
                 ConfigMethods.history(),
                 ConfigHistoryRequest.newBuilder()
                         .setNamespace(namespace())

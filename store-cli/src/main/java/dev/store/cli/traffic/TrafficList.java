@@ -42,7 +42,7 @@ final class TrafficList extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
                 .setRead(read.options())
@@ -50,7 +50,7 @@ final class TrafficList extends CallCommand {
         Listing<ConfigEntry> policies = listing("policies", COLUMNS);
         boolean more = true;
         while (more) {
-            ConfigListResponse page = calls.unary(ConfigMethods.list(), request.build());
+            ConfigListResponse page = client.unary(ConfigMethods.list(), request.build());
             policies.add(page.getEntriesList());
             more = page.getMore();
             if (more) {

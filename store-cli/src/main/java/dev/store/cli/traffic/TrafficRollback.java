@@ -48,7 +48,7 @@ final class TrafficRollback extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -58,7 +58,7 @@ final class TrafficRollback extends CallCommand {
                 .setComment(authorOptions.comment);
         if (version == 0) {
             ConfigHistoryResponse history = PolicyEntries.call(
-                    calls,
+                    client,
                     ConfigMethods.history(),
                     ConfigHistoryRequest.newBuilder()
                             .setNamespace(namespace())
@@ -67,7 +67,7 @@ final class TrafficRollback extends CallCommand {
             // The expected version prevents the rollback from undoing a concurrent change that the user has not seen.
             request.setToVersion(previousStableVersion(history)).setExpectedVersion(history.getNewestVersion());
         }
-        ConfigPublishResponse response = PolicyEntries.call(calls, ConfigMethods.rollback(), request.build());
+        ConfigPublishResponse response = PolicyEntries.call(client, ConfigMethods.rollback(), request.build());
         PolicyEntries.print(
                 this,
                 response.getHeader().getRevision(),

@@ -86,7 +86,7 @@ public final class TxnCommand extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         if (source != null && !source.equals("-")) {
             throw new IllegalArgumentException("\"" + source + "\" (expected: - for standard input, or --file FILE)");
         }
@@ -97,7 +97,7 @@ public final class TxnCommand extends CallCommand {
                 .setRead(read.options())
                 .setTxn(txn.toBuilder().addAllRequiredLocks(RequiredLocks.parse(requiredLocks)))
                 .build();
-        TxnResponse response = calls.unary(Methods.txn(), request);
+        TxnResponse response = client.unary(Methods.txn(), request);
         TxnPrinter printer = new TxnPrinter(context);
         if (json()) {
             printer.json(response);

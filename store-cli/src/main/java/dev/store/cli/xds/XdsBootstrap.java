@@ -143,7 +143,7 @@ final class XdsBootstrap extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient grpcClient) throws IOException {
         Map<String, String> security = cluster.config(context.environment()).variables();
         XdsBootstrapRequest request = XdsBootstrapRequest.newBuilder()
                 .setType(client.type)
@@ -166,7 +166,7 @@ final class XdsBootstrap extends CallCommand {
                 .setSeparateMembers(separateMembers)
                 .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
-        String file = calls.unary(XdsMethods.bootstrap(), request).getText();
+        String file = grpcClient.unary(XdsMethods.bootstrap(), request).getText();
         context.print(file);
         if (file.indexOf(SERVER) != file.lastIndexOf(SERVER)) {
             context.err()

@@ -51,8 +51,8 @@ final class XdsClients extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
-        ListXdsClientsResponse response = calls.unary(
+    protected int run(BlockingClient grpcClient) throws IOException {
+        ListXdsClientsResponse response = grpcClient.unary(
                 XdsMethods.clients(),
                 ListXdsClientsRequest.newBuilder().setRefused(refused).build());
         Listing<XdsClient> clients = listing("clients", COLUMNS);

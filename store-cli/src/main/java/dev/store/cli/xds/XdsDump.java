@@ -35,12 +35,12 @@ final class XdsDump extends CallCommand {
     }
 
     @Override
-    protected int run(BlockingClient calls) throws IOException {
+    protected int run(BlockingClient client) throws IOException {
         XdsDumpRequest request =
                 XdsDumpRequest.newBuilder().setNode(node).setKind(kind).build();
         boolean any = false;
         while (true) {
-            XdsDumpResponse page = calls.unary(XdsMethods.dump(), request);
+            XdsDumpResponse page = client.unary(XdsMethods.dump(), request);
             for (XdsResource resource : page.getResourcesList()) {
                 any = true;
                 // The server has already encoded the resource as JSON.

@@ -48,7 +48,7 @@ class BlockingClientTest {
             .setOperation(OperationId.newBuilder().setClientId(7).setSequence(1))
             .build();
 
-    private static BlockingClient calls(long timeoutMillis, String... endpoints) {
+    private static BlockingClient client(long timeoutMillis, String... endpoints) {
         return new BlockingClient(Endpoint.parseList(String.join(",", endpoints)), Credentials.PLAIN, timeoutMillis);
     }
 
@@ -68,8 +68,8 @@ class BlockingClientTest {
     void responsesLargerThanTheWindowArriveComplete() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(9 << 20)));
-                BlockingClient calls = calls(10_000, member.endpoint())) {
-            assertThat(calls.unary(Methods.get(), GET).getEntry().getValue().size())
+                BlockingClient client = client(10_000, member.endpoint())) {
+            assertThat(client.unary(Methods.get(), GET).getEntry().getValue().size())
                     .isEqualTo(9 << 20);
         }
     }
@@ -81,8 +81,8 @@ class BlockingClientTest {
                 .build();
         try (ScriptedMember member = ScriptedMember.start(
                         ScriptedMember.unary(KVGrpc.getPutMethod(), q -> PutResponse.getDefaultInstance()));
-                BlockingClient calls = calls(10_000, member.endpoint())) {
-            calls.unary(Methods.put(), large);
+                BlockingClient client = client(10_000, member.endpoint())) {
+            client.unary(Methods.put(), large);
 
             assertThat(member.requests()).containsExactly(large);
         }
@@ -92,9 +92,9 @@ class BlockingClientTest {
     void oneConnectionServesCallAfterCall() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(100_000)));
-                BlockingClient calls = calls(10_000, member.endpoint())) {
+                BlockingClient client = client(10_000, member.endpoint())) {
             for (int i = 0; i < 100; i++) {
-                calls.unary(Methods.get(), GET);
+                client.unary(Methods.get(), GET);
             }
             assertThat(member.requests()).hasSize(100);
         }
@@ -103,10 +103,10 @@ class BlockingClientTest {
     @Test
     void anUnreachableMemberIsSkipped() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
-                BlockingClient calls = calls(5_000, unusedEndpoint(), member.endpoint())) {
-            calls.unary(Methods.get(), GET);
+                BlockingClient client = client(5_000, unusedEndpoint(), member.endpoint())) {
+            client.unary(Methods.get(), GET);
 
-            assertThat(calls.endpoint()).hasToString(member.endpoint());
+            assertThat(client.endpoint()).hasToString(member.endpoint());
         }
     }
 
@@ -115,8 +115,8 @@ class BlockingClientTest {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
                 }));
-                BlockingClient calls = calls(2_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
-            assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
+                BlockingClient client = client(2_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
+            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER))
                     .hasMessageContaining("refused");
@@ -129,8 +129,8 @@ class BlockingClientTest {
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
-                BlockingClient calls = calls(5_000, "127.0.0.1:" + frozen.getLocalPort(), member.endpoint())) {
-            calls.unary(Methods.get(), GET);
+                BlockingClient client = client(5_000, "127.0.0.1:" + frozen.getLocalPort(), member.endpoint())) {
+            client.unary(Methods.get(), GET);
 
             assertThat(member.requests()).hasSize(1);
         }
@@ -145,8 +145,8 @@ class BlockingClientTest {
                     }
                     return PutResponse.getDefaultInstance();
                 }));
-                BlockingClient calls = calls(5_000, member.endpoint())) {
-            calls.unary(Methods.put(), PUT);
+                BlockingClient client = client(5_000, member.endpoint())) {
+            client.unary(Methods.put(), PUT);
 
             assertThat(member.requests()).containsExactly(PUT, PUT);
         }
@@ -157,8 +157,8 @@ class BlockingClientTest {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(ClusterGrpc.getRemoveMethod(), q -> {
                     throw new StoreException(ErrorCode.CONNECTION_LOST, "lost");
                 }));
-                BlockingClient calls = calls(5_000, member.endpoint())) {
-            assertThatThrownBy(() -> calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
+                BlockingClient client = client(5_000, member.endpoint())) {
+            assertThatThrownBy(() -> client.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
             assertThat(member.requests()).hasSize(1);
@@ -176,8 +176,8 @@ class BlockingClientTest {
                             : ErrorCode.MEMBERSHIP_BUSY;
                     throw new StoreException(code, "busy");
                 }));
-                BlockingClient calls = calls(3_000, member.endpoint(), member.endpoint())) {
-            assertThatThrownBy(() -> calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
+                BlockingClient client = client(3_000, member.endpoint(), member.endpoint())) {
+            assertThatThrownBy(() -> client.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMBERSHIP_BUSY))
                     .hasMessage("busy");
@@ -196,9 +196,9 @@ class BlockingClientTest {
                             secondsLeft.add(secondsLeft());
                             return MemberChangeResponse.getDefaultInstance();
                         }));
-                BlockingClient calls = calls(3_000_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
-            calls.unary(Methods.get(), GET);
-            calls.unary(Methods.remove(), RemoveRequest.getDefaultInstance());
+                BlockingClient client = client(3_000_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
+            client.unary(Methods.get(), GET);
+            client.unary(Methods.remove(), RemoveRequest.getDefaultInstance());
 
             assertThat(secondsLeft.get(0)).isBetween(900L, 1_000L);
             assertThat(secondsLeft.get(1)).isBetween(2_900L, 3_000L);
@@ -212,8 +212,8 @@ class BlockingClientTest {
     @Test
     void aWriteWithoutAResponseHasAnUnknownOutcome() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unresponsive(KVGrpc.getPutMethod()));
-                BlockingClient calls = calls(300, member.endpoint())) {
-            assertThatThrownBy(() -> calls.unary(Methods.put(), PUT))
+                BlockingClient client = client(300, member.endpoint())) {
+            assertThatThrownBy(() -> client.unary(Methods.put(), PUT))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
         }
@@ -226,8 +226,8 @@ class BlockingClientTest {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
                     throw new StoreException(ErrorCode.COMPACTED, message, Map.of("compact_revision", "17"), null);
                 }));
-                BlockingClient calls = calls(5_000, member.endpoint())) {
-            assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
+                BlockingClient client = client(5_000, member.endpoint())) {
+            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(StoreException.class, e -> {
                         assertThat(e.code()).isEqualTo(ErrorCode.COMPACTED);
                         assertThat(e).hasMessage(message);
@@ -245,8 +245,8 @@ class BlockingClientTest {
                     }
                     return value(1);
                 }));
-                BlockingClient calls = calls(10_000, member.endpoint())) {
-            calls.unary(Methods.get(), GET);
+                BlockingClient client = client(10_000, member.endpoint())) {
+            client.unary(Methods.get(), GET);
 
             assertThat(member.requests()).hasSize(4);
         }
@@ -256,8 +256,8 @@ class BlockingClientTest {
     void theErrorNamesEveryUnreachableMember() throws IOException {
         String one = unusedEndpoint();
         String two = unusedEndpoint();
-        try (BlockingClient calls = calls(60_000, one, two)) {
-            assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
+        try (BlockingClient client = client(60_000, one, two)) {
+            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNREACHABLE))
                     .hasMessageContaining(one)
@@ -268,7 +268,7 @@ class BlockingClientTest {
     @Test
     void aServerOfAnotherProtocolIsReported() throws Exception {
         try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                BlockingClient calls = calls(1_000, "127.0.0.1:" + http.getLocalPort())) {
+                BlockingClient client = client(1_000, "127.0.0.1:" + http.getLocalPort())) {
             CompletableFuture<Void> server = CompletableFuture.runAsync(() -> {
                 try {
                     while (true) {
@@ -283,7 +283,7 @@ class BlockingClientTest {
                 }
             });
 
-            assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
+            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("is this the client port?");
             http.close();
@@ -295,8 +295,8 @@ class BlockingClientTest {
     void anUnimplementedMethodIsReported() throws IOException {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unresponsive(MaintenanceGrpc.getStatusMethod()));
-                BlockingClient calls = calls(1_000, member.endpoint())) {
-            assertThatThrownBy(() -> calls.unary(Methods.get(), GET))
+                BlockingClient client = client(1_000, member.endpoint())) {
+            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNIMPLEMENTED))
                     .hasMessageContaining("is this the client port?");
@@ -313,9 +313,9 @@ class BlockingClientTest {
         }
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks));
-                BlockingClient calls = calls(10_000, member.endpoint())) {
+                BlockingClient client = client(10_000, member.endpoint())) {
             List<SnapshotChunk> read = new ArrayList<>();
-            calls.stream(Methods.snapshot(), SnapshotRequest.getDefaultInstance(), 10_000, read::add);
+            client.stream(Methods.snapshot(), SnapshotRequest.getDefaultInstance(), 10_000, read::add);
 
             assertThat(read).isEqualTo(chunks);
         }

@@ -32,7 +32,7 @@ class TcpDialerTest {
     @Test
     void aHangingLookupTimesOut() {
         CountDownLatch never = new CountDownLatch(1);
-        TcpDialer dial = new TcpDialer(host -> {
+        TcpDialer dialer = new TcpDialer(host -> {
             try {
                 never.await();
             } catch (InterruptedException e) {
@@ -41,7 +41,7 @@ class TcpDialerTest {
             return new InetAddress[0];
         });
 
-        assertThatThrownBy(() -> dial.connect(new Endpoint("store.example", 1), 10))
+        assertThatThrownBy(() -> dialer.connect(new Endpoint("store.example", 1), 10))
                 .isInstanceOf(SocketTimeoutException.class);
         never.countDown();
     }
@@ -50,11 +50,11 @@ class TcpDialerTest {
     void anAddressIsNotLookedUp() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
-            TcpDialer dial = new TcpDialer(host -> {
+            TcpDialer dialer = new TcpDialer(host -> {
                 throw new IOException("looked up " + host);
             });
 
-            try (Socket socket = dial.connect(endpoint, TIMEOUT_MILLIS)) {
+            try (Socket socket = dialer.connect(endpoint, TIMEOUT_MILLIS)) {
                 assertThat(socket.isConnected()).isTrue();
             }
         }

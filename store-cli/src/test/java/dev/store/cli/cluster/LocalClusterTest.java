@@ -145,10 +145,10 @@ class LocalClusterTest {
 
     @Test
     void aStartedNodeIsFoundAndStopped() throws IOException {
-        ClusterLayout plan = new ClusterLayout(directory, 1, freePorts());
-        plan.write();
+        ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
+        layout.write();
         NodeProcess process = new NodeProcess(
-                plan.node(1), List.of(script("exec tail -f -- /dev/null \"$@\"").toString()));
+                layout.node(1), List.of(script("exec tail -f -- /dev/null \"$@\"").toString()));
 
         ProcessHandle started = process.start();
 
@@ -161,9 +161,9 @@ class LocalClusterTest {
 
     @Test
     void aPidThatNowBelongsToAnotherProcessIsLeftAlone() throws IOException {
-        ClusterLayout plan = new ClusterLayout(directory, 1, 17_400);
-        plan.write();
-        LocalNode node = plan.node(1);
+        ClusterLayout layout = new ClusterLayout(directory, 1, 17_400);
+        layout.write();
+        LocalNode node = layout.node(1);
         Process stranger = new ProcessBuilder("tail", "-f", "/dev/null").start();
         // This process has the node's command line, but a different start time.
         Process reused =
@@ -192,11 +192,11 @@ class LocalClusterTest {
 
     @Test
     void aTruncatedPidFileIsIgnored() throws IOException {
-        ClusterLayout plan = new ClusterLayout(directory, 1, 17_400);
-        plan.write();
-        Files.writeString(plan.node(1).pidFile(), "12");
+        ClusterLayout layout = new ClusterLayout(directory, 1, 17_400);
+        layout.write();
+        Files.writeString(layout.node(1).pidFile(), "12");
 
-        assertThat(PidFile.find(plan.node(1))).isEmpty();
+        assertThat(PidFile.find(layout.node(1))).isEmpty();
     }
 
     @Test
@@ -231,9 +231,9 @@ class LocalClusterTest {
     @Test
     void aClusterThatRunsIsNotStartedTwice() throws IOException {
         Path launcher = script("exec tail -f -- /dev/null \"$@\"");
-        ClusterLayout plan = new ClusterLayout(directory, 1, freePorts());
-        plan.write();
-        new NodeProcess(plan.node(1), List.of(launcher.toString())).start();
+        ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
+        layout.write();
+        new NodeProcess(layout.node(1), List.of(launcher.toString())).start();
 
         CommandRun again = cluster(launcher, "start");
         CommandRun other = cluster(launcher, "start", "--nodes", "5");
@@ -247,9 +247,9 @@ class LocalClusterTest {
     @Test
     void destroyAsksForConfirmationAndKeepsOtherFiles() throws IOException {
         Path launcher = script("exec tail -f -- /dev/null \"$@\"");
-        ClusterLayout plan = new ClusterLayout(directory, 1, freePorts());
-        plan.write();
-        ProcessHandle node = new NodeProcess(plan.node(1), List.of(launcher.toString())).start();
+        ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
+        layout.write();
+        ProcessHandle node = new NodeProcess(layout.node(1), List.of(launcher.toString())).start();
 
         CommandRun unsure = new CommandRun()
                 .with("STORE_LAUNCHER", "x")

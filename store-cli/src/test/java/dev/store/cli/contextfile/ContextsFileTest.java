@@ -35,12 +35,12 @@ class ContextsFileTest {
                 .with(ClusterContext.ENDPOINTS, "[::1]:7400,b:7410")
                 .with(ClusterContext.CA, "/home/ä b/ca.pem")
                 .with(ClusterContext.TOKEN, "0123");
-        ClusterContexts clusters = ClusterContexts.NONE
+        ClusterContexts contexts = ClusterContexts.NONE
                 .with("prod-1", prod)
                 .with("empty", ClusterContext.empty())
                 .withCurrent("prod-1");
 
-        file().write(clusters);
+        file().write(contexts);
 
         ClusterContexts read = FastYamlParser.read(Files.readString(directory.resolve("contexts.yaml")));
         assertThat(read).isNotNull();

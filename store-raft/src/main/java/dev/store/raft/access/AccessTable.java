@@ -135,9 +135,9 @@ public final class AccessTable {
 
     /** The permissions of a caller, whether they are enforced or not. */
     public PermissionSet permissions(Caller caller) {
-        AuthClaims proof = caller.claims();
-        PermissionSet held = permissions(caller.principal(), proof.roles());
-        return proof.note().isEmpty() ? held : held.withNote(proof.note());
+        AuthClaims claims = caller.claims();
+        PermissionSet held = permissions(caller.principal(), claims.roles());
+        return claims.note().isEmpty() ? held : held.withNote(claims.note());
     }
 
     /** The effective permissions of a caller: all permissions unless access control is enforced. */

@@ -179,10 +179,10 @@ public final class PermissionSet {
     }
 
     private StoreException denied(String missing) {
-        String who = principal.isEmpty() ? "an anonymous caller" : PrintableText.of(principal);
+        String callerName = principal.isEmpty() ? "an anonymous caller" : PrintableText.of(principal);
         return new StoreException(
                 ErrorCode.PERMISSION_DENIED,
-                who + " may not do this (expected: a role with " + missing + ")" + note,
+                callerName + " may not do this (expected: a role with " + missing + ")" + note,
                 Map.of("principal", principal.isEmpty() ? AccessTable.ANONYMOUS : principal),
                 null);
     }

@@ -58,19 +58,19 @@ final class LocalMember implements MemberCalls {
     private final Supplier<List<String>> mayStartEmpty;
     private final Supplier<StatusResponse> status;
 
-    LocalMember(Parts parts) {
-        this.proposer = parts.proposer();
-        this.disk = parts.disk();
-        this.readIndex = parts.readIndex();
-        this.leadership = parts.leadership();
-        this.holder = parts.holder();
-        this.applied = parts.applied();
-        this.leases = parts.leases();
-        this.renewable = parts.renewable();
-        this.membership = parts.membership();
-        this.voters = parts.voters();
-        this.mayStartEmpty = parts.mayStartEmpty();
-        this.status = parts.status();
+    LocalMember(Dependencies dependencies) {
+        this.proposer = dependencies.proposer();
+        this.disk = dependencies.disk();
+        this.readIndex = dependencies.readIndex();
+        this.leadership = dependencies.leadership();
+        this.holder = dependencies.holder();
+        this.applied = dependencies.applied();
+        this.leases = dependencies.leases();
+        this.renewable = dependencies.renewable();
+        this.membership = dependencies.membership();
+        this.voters = dependencies.voters();
+        this.mayStartEmpty = dependencies.mayStartEmpty();
+        this.status = dependencies.status();
     }
 
     /**
@@ -78,7 +78,7 @@ final class LocalMember implements MemberCalls {
      *
      * @param renewable filters out the leases that must no longer be renewed
      */
-    record Parts(
+    record Dependencies(
             Proposer proposer,
             DiskSpace disk,
             ReadIndex readIndex,

@@ -25,7 +25,7 @@ final class PeriodicWork {
     /** The period of a member that keeps up and has no lease to attend to. A new lease needs no attention for at least 500 ms. */
     private static final Duration IDLE_PERIOD = Duration.ofMillis(250);
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     /** Used only by the thread that monitors the leader. */
     private boolean watchFails;
 
@@ -34,7 +34,7 @@ final class PeriodicWork {
      *
      * @param stillLeads whether Ratis still considers this member the leader of a term
      */
-    record Parts(
+    record Dependencies(
             Leadership leadership,
             Predicate<Leadership.Term> stillLeads,
             LeaseKeeper leases,
@@ -43,8 +43,8 @@ final class PeriodicWork {
             ReplicaStatus status,
             LeaderFailureDetector failureDetector) {}
 
-    PeriodicWork(Parts parts) {
-        this.parts = parts;
+    PeriodicWork(Dependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     void start(ReplicaThreads threads) {
@@ -60,16 +60,16 @@ final class PeriodicWork {
     /** Runs the frequent checks without blocking, and returns the milliseconds until the next run. */
     private long tick() {
         try {
-            Leadership.Term term = parts.leadership().current();
-            if (term != null && !parts.stillLeads().test(term)) {
-                parts.leadership().lose();
+            Leadership.Term term = dependencies.leadership().current();
+            if (term != null && !dependencies.stillLeads().test(term)) {
+                dependencies.leadership().lose();
             }
-            if (parts.leadership().leading()) {
-                parts.leases().due().forEach(this::proposeForLeases);
-                parts.caughtUpMembers().check();
+            if (dependencies.leadership().leading()) {
+                dependencies.leases().due().forEach(this::proposeForLeases);
+                dependencies.caughtUpMembers().check();
             }
-            parts.proposer().expire();
-            if (parts.status().updateReadiness() && !parts.leases().isDueWithin(IDLE_PERIOD)) {
+            dependencies.proposer().expire();
+            if (dependencies.status().updateReadiness() && !dependencies.leases().isDueWithin(IDLE_PERIOD)) {
                 return IDLE_PERIOD.toMillis();
             }
         } catch (RuntimeException | Error e) {
@@ -81,7 +81,7 @@ final class PeriodicWork {
 
     private long watchLeader() {
         try {
-            long quietMs = parts.failureDetector().check();
+            long quietMs = dependencies.failureDetector().check();
             watchFails = false;
             return Math.max(EVERY_MS, quietMs);
         } catch (RuntimeException | Error e) {
@@ -96,9 +96,9 @@ final class PeriodicWork {
     }
 
     private void proposeForLeases(Command command) {
-        var unused = parts.proposer().propose(command).whenComplete((result, failure) -> {
+        var unused = dependencies.proposer().propose(command).whenComplete((result, failure) -> {
             if (failure != null || result.hasFailure()) {
-                parts.leases().failed(command);
+                dependencies.leases().failed(command);
             }
         });
     }

@@ -64,10 +64,10 @@ public final class RatisReplica implements Replica {
      *
      * @throws ReplicaException if the member cannot start, with a message for the operator
      */
-    public static RatisReplica open(ReplicaOptions options, ReplicaDependencies parts) {
+    public static RatisReplica open(ReplicaOptions options, ReplicaDependencies dependencies) {
         // Long enough for an election to finish, and short enough that a caller gets an error before its own deadline.
         Duration timeout = options.timings().electionMax().multipliedBy(3);
-        return new RatisReplica(ReplicaCore.start(options, parts), timeout);
+        return new RatisReplica(ReplicaCore.start(options, dependencies), timeout);
     }
 
     @Override

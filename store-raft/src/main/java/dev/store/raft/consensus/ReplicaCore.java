@@ -54,7 +54,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private static final Duration RAFT_CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
     private final ReplicaOptions options;
-    private final ReplicaDependencies parts;
+    private final ReplicaDependencies dependencies;
     private final DataDirectory dataDirectory;
     private final ReplicaThreads threads;
 
@@ -87,12 +87,12 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean handedOver = new AtomicBoolean();
 
-    static ReplicaCore start(ReplicaOptions options, ReplicaDependencies parts) {
-        DataDirectory dataDirectory = DataDirectory.open(options, parts.clock());
+    static ReplicaCore start(ReplicaOptions options, ReplicaDependencies dependencies) {
+        DataDirectory dataDirectory = DataDirectory.open(options, dependencies.clock());
         ReplicaCore core = null;
         try {
             StartChecks.requireFreePort(options.location().raftListen());
-            core = new ReplicaCore(options, parts, dataDirectory);
+            core = new ReplicaCore(options, dependencies, dataDirectory);
             core.start();
             return core;
         } catch (IOException | RuntimeException e) {
@@ -104,42 +104,42 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         }
     }
 
-    private ReplicaCore(ReplicaOptions options, ReplicaDependencies parts, DataDirectory dataDirectory)
+    private ReplicaCore(ReplicaOptions options, ReplicaDependencies dependencies, DataDirectory dataDirectory)
             throws IOException {
         this.options = options;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.dataDirectory = dataDirectory;
         String name = options.self().name();
         this.threads = new ReplicaThreads(name);
         ScheduledExecutorService timer = threads.timer();
         Executor replies = threads.replies();
-        this.watches = parts.watches().create(holder);
+        this.watches = dependencies.watches().create(holder);
         this.applied = new AppliedIndex(timer, replies);
         this.snapshots = new SnapshotStore(options.dataDirectory());
         this.disk = new DiskSpace(options.dataDirectory());
         StartChecks.openFiles(options, snapshots);
-        EmptyStart emptyStart = new EmptyStart(options, parts.members(), parts.fatal()::restart);
+        EmptyStart emptyStart = new EmptyStart(options, dependencies.members(), dependencies.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
-        LiveDirectories live = new LiveDirectories(options.dataDirectory(), directory -> parts.keyspaces()
-                .open(directory, watches.listener(), parts.leases()));
+        LiveDirectories live = new LiveDirectories(options.dataDirectory(), directory -> dependencies.keyspaces()
+                .open(directory, watches.listener(), dependencies.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
-        this.raft = new RaftPort(options, raftDirectory, appenders, machine, parts.members());
+        this.raft = new RaftPort(options, raftDirectory, appenders, machine, dependencies.members());
         Duration electionMax = options.timings().electionMax();
         VoterStatus voters = new VoterStatus(raft::division, raft.endpoints());
         this.readIndex = new ReadIndex(
                 raft.id(), this::lead, voters::currentTerm, this::commitNoOp, timer, replies, electionMax);
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
         this.restored = new RestoredCluster(
-                options, parts.clock(), () -> holder.with(Keyspace::incarnation).clusterId());
+                options, dependencies.clock(), () -> holder.with(Keyspace::incarnation).clusterId());
         this.levels = new FeatureLevelNegotiator(leadership, holder, raft);
         this.proposer = newProposer(name);
         this.membership = new Membership(
                 raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);
         this.caughtUpMembers = new CaughtUpMembers(raft::division, appenders);
-        ReplicaStatus.Parts statusParts =
-                new ReplicaStatus.Parts(raft, leadership, holder, applied, machine, snapshots, disk);
-        this.status = new ReplicaStatus(options, parts.version(), statusParts);
+        ReplicaStatus.Dependencies statusDependencies =
+                new ReplicaStatus.Dependencies(raft, leadership, holder, applied, machine, snapshots, disk);
+        this.status = new ReplicaStatus(options, dependencies.version(), statusDependencies);
         this.upkeep = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
         this.local = newLocalMember(voters);
         this.leader = new LeaderRouter(raft::division, leadership, local, raft.endpoints(), timer);
@@ -152,19 +152,19 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         RaftObserver observer = new RaftObserver(raft, voters);
         this.failureDetector = new LeaderFailureDetector(
                 observer, observer::refusesConnections, options.timings().electionMin());
-        this.periodicWork = new PeriodicWork(new PeriodicWork.Parts(
-                leadership, this::stillLeads, parts.leases(), proposer, caughtUpMembers, status, failureDetector));
+        this.periodicWork = new PeriodicWork(new PeriodicWork.Dependencies(
+                leadership, this::stillLeads, dependencies.leases(), proposer, caughtUpMembers, status, failureDetector));
     }
 
     private LocalMember newLocalMember(VoterStatus voters) {
-        return new LocalMember(new LocalMember.Parts(
+        return new LocalMember(new LocalMember.Dependencies(
                 proposer,
                 disk,
                 readIndex,
                 leadership,
                 holder,
                 applied,
-                parts.leases(),
+                dependencies.leases(),
                 ids -> holder.with(state -> restored.renewable(state, ids)),
                 membership,
                 voters,
@@ -178,9 +178,9 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 options.batching(),
                 options.timings().proposalTimeout(),
                 new Proposer.Wiring(
-                        parts.clock(),
+                        dependencies.clock(),
                         () -> holder.with(Keyspace::wallTimeMs),
-                        parts.leases()::leaseTimeMs,
+                        dependencies.leases()::leaseTimeMs,
                         leadership,
                         raft,
                         threads.replies(),
@@ -263,7 +263,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     public void fatal(String reason, @Nullable Throwable cause) {
         if (!closed.get() && failed.compareAndSet(false, true)) {
             LOG.error("member {} is shutting down: {}", options.self().name(), reason, cause);
-            parts.fatal().fatal(reason, cause);
+            dependencies.fatal().fatal(reason, cause);
         }
     }
 
@@ -277,7 +277,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     @Override
     public void gained(long term) {
         holder.with(keyspace -> {
-            parts.leases().lead(term, keyspace.leaseTimeMs(), keyspace.leases());
+            dependencies.leases().lead(term, keyspace.leaseTimeMs(), keyspace.leases());
             return true;
         });
         LOG.info("member {} became the leader in term {}", options.self().name(), term);
@@ -285,7 +285,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
 
     @Override
     public void lost() {
-        parts.leases().follow();
+        dependencies.leases().follow();
         readIndex.fail();
         LOG.info("member {} is no longer the leader", options.self().name());
     }

@@ -53,24 +53,24 @@ final class ReplicaStatus {
     private volatile boolean keepsUp;
     private volatile long logBytes;
 
-    ReplicaStatus(ReplicaOptions options, String version, Parts parts) {
+    ReplicaStatus(ReplicaOptions options, String version, Dependencies dependencies) {
         this.groupId = options.groupId();
         this.self = options.self().name();
         this.clusterId = MemberIds.cluster(groupId);
         this.memberId = MemberIds.member(self);
         this.version = version;
-        this.raft = parts.raft();
-        this.leadership = parts.leadership();
-        this.holder = parts.holder();
-        this.applied = parts.applied();
-        this.machine = parts.machine();
-        this.snapshots = parts.snapshots();
-        this.disk = parts.disk();
+        this.raft = dependencies.raft();
+        this.leadership = dependencies.leadership();
+        this.holder = dependencies.holder();
+        this.applied = dependencies.applied();
+        this.machine = dependencies.machine();
+        this.snapshots = dependencies.snapshots();
+        this.disk = dependencies.disk();
         this.logDirectory = DataDirectory.logDirectory(options);
     }
 
     /** The components that the status is read from. */
-    record Parts(
+    record Dependencies(
             RaftPort raft,
             Leadership leadership,
             KeyspaceHolder holder,

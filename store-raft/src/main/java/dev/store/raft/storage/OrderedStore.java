@@ -23,7 +23,7 @@ public interface OrderedStore extends AutoCloseable {
     OrderedReader snapshot();
 
     /** Writes a batch atomically. */
-    void write(WriteBatchBuffer image);
+    void write(WriteBatchBuffer batch);
 
     /** Flushes all data in memory to files. */
     void flush();

@@ -69,10 +69,10 @@ public final class RocksStore implements OrderedStore {
     }
 
     @Override
-    public void write(WriteBatchBuffer image) {
+    public void write(WriteBatchBuffer writeBatch) {
         acquire();
-        int rows = image.count();
-        try (WriteBatch batch = batch(image)) {
+        int rows = writeBatch.count();
+        try (WriteBatch batch = batch(writeBatch)) {
             db.write(writeOptions, batch);
         } catch (RocksDBException e) {
             throw new StorageException("cannot write " + rows + " rows", e);
@@ -82,13 +82,13 @@ public final class RocksStore implements OrderedStore {
     }
 
     /** A large batch is copied row by row, because serializing it whole would need twice its size on the heap. */
-    private WriteBatch batch(WriteBatchBuffer image) {
-        if (image.isOnePiece()) {
-            return new WriteBatch(image.toByteArray(families.logFamily()));
+    private WriteBatch batch(WriteBatchBuffer writeBatch) {
+        if (writeBatch.isOnePiece()) {
+            return new WriteBatch(writeBatch.toByteArray(families.logFamily()));
         }
         WriteBatch batch = new WriteBatch();
         try {
-            image.drainTo(new BatchRows(families, batch));
+            writeBatch.drainTo(new BatchRows(families, batch));
             return batch;
         } catch (StorageException e) {
             batch.close();

@@ -72,18 +72,18 @@ final class CatchUp {
     }
 
     private void readSnapshot(HubWatcher watcher) {
-        SnapshotCursor reading = watcher.reading;
+        SnapshotCursor snapshotCursor = watcher.snapshotCursor;
         SnapshotCursor.Page page;
         try (KeyspaceView view = source.view()) {
-            if (reading.revision() < 0) {
-                reading.begin(view);
-                watcher.begin(new WatchOutput.Created(reading.revision(), reading.revision() + 1));
+            if (snapshotCursor.revision() < 0) {
+                snapshotCursor.begin(view);
+                watcher.begin(new WatchOutput.Created(snapshotCursor.revision(), snapshotCursor.revision() + 1));
             }
-            page = reading.read(view, watcher.spec().range(), options.pageBytes());
+            page = snapshotCursor.read(view, watcher.spec().range(), options.pageBytes());
         }
         watcher.filled(page.entries());
         if (page.last()) {
-            watcher.snapshotComplete(reading.revision());
+            watcher.snapshotComplete(snapshotCursor.revision());
             arrived(watcher);
         } else {
             filled(watcher);

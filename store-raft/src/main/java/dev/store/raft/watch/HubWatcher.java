@@ -51,7 +51,7 @@ final class HubWatcher implements Watcher {
     long lastOfferNanos;
 
     // Used only by the fill in flight, of which there is at most one.
-    final SnapshotCursor reading = new SnapshotCursor();
+    final SnapshotCursor snapshotCursor = new SnapshotCursor();
     int failedReads;
     /** The key up to which the revision at {@link #next} is already buffered; null if none of it is. */
     @Nullable
@@ -217,7 +217,7 @@ final class HubWatcher implements Watcher {
      * Responds to a progress request. Returns false if the revision that was visible at the request has not been
      * dispatched yet.
      */
-    synchronized boolean responseProgress(long dispatchedRevision) {
+    synchronized boolean respondToProgressRequest(long dispatchedRevision) {
         if (phase != Phase.ENDED && progressTarget > dispatchedRevision) {
             return false;
         }
@@ -230,11 +230,11 @@ final class HubWatcher implements Watcher {
      * Adds a progress notification for the dispatched revision. If the watcher is not up to date, a requested
      * notification is deferred until it is.
      */
-    synchronized void offerProgress(long dispatchedRevision, boolean asked) {
+    synchronized void offerProgress(long dispatchedRevision, boolean requested) {
         if (phase == Phase.LIVE && dispatchedRevision >= spec.startRevision() - 1) {
             buffer.add(new Buffered.Mark(new WatchOutput.Progress(dispatchedRevision)));
         } else {
-            progressOwed |= asked;
+            progressOwed |= requested;
         }
     }
 

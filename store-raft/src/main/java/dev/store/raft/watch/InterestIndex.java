@@ -19,33 +19,33 @@ final class InterestIndex {
     private final Map<KeyRange, List<WatcherGroup>> rangeTopics = new HashMap<>();
 
     void add(HubWatcher watcher) {
-        WatcherGroup topic = topics.get(watcher.interest());
-        if (topic == null) {
-            topic = new WatcherGroup(watcher.interest());
-            topics.put(watcher.interest(), topic);
-            list(topic);
+        WatcherGroup group = topics.get(watcher.interest());
+        if (group == null) {
+            group = new WatcherGroup(watcher.interest());
+            topics.put(watcher.interest(), group);
+            list(group);
         }
-        topic.add(watcher);
+        group.add(watcher);
     }
 
     /** Removes a watcher that was added. */
     void remove(HubWatcher watcher) {
-        WatcherGroup topic = topics.get(watcher.interest());
-        if (topic == null) {
+        WatcherGroup group = topics.get(watcher.interest());
+        if (group == null) {
             throw new IllegalStateException("watcher: removed but never added");
         }
-        topic.remove(watcher);
-        if (topic.members().isEmpty()) {
+        group.remove(watcher);
+        if (group.members().isEmpty()) {
             topics.remove(watcher.interest());
-            unlist(topic);
+            unlist(group);
         }
     }
 
     /** All watchers. */
     List<HubWatcher> watchers() {
         List<HubWatcher> all = new ArrayList<>();
-        for (WatcherGroup topic : topics.values()) {
-            all.addAll(topic.members());
+        for (WatcherGroup group : topics.values()) {
+            all.addAll(group.members());
         }
         return all;
     }
@@ -70,17 +70,17 @@ final class InterestIndex {
         if (listed == null) {
             return;
         }
-        for (WatcherGroup topic : listed) {
-            if (topic.gather(event)) {
-                touched.add(topic);
+        for (WatcherGroup group : listed) {
+            if (group.gather(event)) {
+                touched.add(group);
             }
         }
     }
 
-    private void list(WatcherGroup topic) {
-        KeyRange range = topic.interest().range();
+    private void list(WatcherGroup group) {
+        KeyRange range = group.interest().range();
         if (range.isSingle()) {
-            byKey.computeIfAbsent(range.start(), key -> new ArrayList<>(1)).add(topic);
+            byKey.computeIfAbsent(range.start(), key -> new ArrayList<>(1)).add(group);
             return;
         }
         List<WatcherGroup> listed = rangeTopics.get(range);
@@ -89,20 +89,20 @@ final class InterestIndex {
             rangeTopics.put(range, listed);
             byRange.add(range, listed);
         }
-        listed.add(topic);
+        listed.add(group);
     }
 
-    private void unlist(WatcherGroup topic) {
-        KeyRange range = topic.interest().range();
+    private void unlist(WatcherGroup group) {
+        KeyRange range = group.interest().range();
         if (range.isSingle()) {
             List<WatcherGroup> listed = byKey.get(range.start());
-            if (listed != null && listed.remove(topic) && listed.isEmpty()) {
+            if (listed != null && listed.remove(group) && listed.isEmpty()) {
                 byKey.remove(range.start());
             }
             return;
         }
         List<WatcherGroup> listed = rangeTopics.get(range);
-        if (listed != null && listed.remove(topic) && listed.isEmpty()) {
+        if (listed != null && listed.remove(group) && listed.isEmpty()) {
             rangeTopics.remove(range);
             byRange.remove(range);
         }

@@ -170,7 +170,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         if (skipTo.getAndSet(revision) == 0) {
             mailbox.post(() -> {
                 jump(skipTo.getAndSet(0));
-                responseProgress();
+                respondToProgressRequests();
             });
         }
     }
@@ -227,16 +227,16 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
             LOG.error("cannot dispatch revision {}; all watchers continue from the history", dispatched + 1, e);
             jump(currentRevision);
         }
-        responseProgress();
+        respondToProgressRequests();
     }
 
     private void dispatch(SharedRevision revision) {
         started = true;
         long now = progressTimes.now();
         recent.add(revision);
-        for (WatcherGroup topic : index.gather(revision)) {
-            Delivery delivery = topic.deliver(revision.revision());
-            List<HubWatcher> members = topic.members();
+        for (WatcherGroup group : index.gather(revision)) {
+            Delivery delivery = group.deliver(revision.revision());
+            List<HubWatcher> members = group.members();
             for (int i = members.size() - 1; i >= 0; i--) {
                 HubWatcher watcher = members.get(i);
                 watcher.lastOfferNanos = now;
@@ -333,22 +333,22 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
         }
     }
 
-    private void askProgress(HubWatcher watcher) {
-        if (watcher.responseProgress(dispatched)) {
+    private void requestProgress(HubWatcher watcher) {
+        if (watcher.respondToProgressRequest(dispatched)) {
             wakeLater(watcher);
         } else {
             progressWaiting.add(watcher);
         }
     }
 
-    private void responseProgress() {
+    private void respondToProgressRequests() {
         if (!progressWaiting.isEmpty()) {
             progressWaiting.removeIf(watcher -> {
-                boolean answered = watcher.responseProgress(dispatched);
-                if (answered) {
+                boolean responded = watcher.respondToProgressRequest(dispatched);
+                if (responded) {
                     wakeLater(watcher);
                 }
-                return answered;
+                return responded;
             });
         }
     }
@@ -401,7 +401,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
 
         @Override
         public void progress(HubWatcher watcher) {
-            mailbox.post(() -> askProgress(watcher));
+            mailbox.post(() -> requestProgress(watcher));
         }
 
         @Override

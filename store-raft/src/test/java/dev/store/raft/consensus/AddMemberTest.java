@@ -40,38 +40,38 @@ class AddMemberTest {
     void memberThatOnceWasALearnerIsStillSentTheLogWhenAnotherCannotBeAdded() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String again = cluster.follower();
-            String asked = cluster.leader();
-            cluster.put(asked, "k", "v");
+            String viaMember = cluster.leader();
+            cluster.put(viaMember, "k", "v");
             cluster.stop(again);
             Directories.delete(directory.resolve(again));
             change(
                     cluster,
-                    asked,
+                    viaMember,
                     MembershipChange.newBuilder().setRemove(again).build());
             cluster.start(cluster.address(again), List.of());
-            change(cluster, asked, add(cluster.address(again)));
+            change(cluster, viaMember, add(cluster.address(again)));
             change(
                     cluster,
-                    asked,
+                    viaMember,
                     MembershipChange.newBuilder().setPromote(again).build());
 
-            long committed = cluster.log(asked).getCommittedIndex();
+            long committed = cluster.log(viaMember).getCommittedIndex();
             refused(
                     ErrorCode.LEARNER_NOT_READY,
-                    () -> change(cluster, asked, add("nobody", "127.0.0.1:1", "client-of-nobody:1")));
+                    () -> change(cluster, viaMember, add("nobody", "127.0.0.1:1", "client-of-nobody:1")));
             cluster.start(cluster.address("n4"), List.of());
             refused(
                     ErrorCode.LEARNER_NOT_READY,
-                    () -> change(cluster, asked, add("n4", "127.0.0.1:1", "client-of-n4:1")));
+                    () -> change(cluster, viaMember, add("n4", "127.0.0.1:1", "client-of-n4:1")));
             // Keep writing while the change is in progress, or Ratis may wait forever.
-            assertThat(cluster.log(asked).getCommittedIndex()).isGreaterThan(committed);
+            assertThat(cluster.log(viaMember).getCommittedIndex()).isGreaterThan(committed);
 
             String third = List.of("n1", "n2", "n3").stream()
-                    .filter(name -> !name.equals(asked) && !name.equals(again))
+                    .filter(name -> !name.equals(viaMember) && !name.equals(again))
                     .findFirst()
                     .orElseThrow();
             cluster.stop(third);
-            cluster.putWithRetries(asked, "k", "w");
+            cluster.putWithRetries(viaMember, "k", "w");
             assertThat(cluster.read(again, "k")).isEqualTo("w");
         }
     }
@@ -121,8 +121,8 @@ class AddMemberTest {
             var first = older.setConfiguration(add);
             Cluster.await(
                     "n2 to report a fatal error",
-                    () -> !cluster.node("n2").parts().fatal.isEmpty());
-            assertThat(cluster.node("n2").parts().fatal.get(0)).contains("start it again");
+                    () -> !cluster.node("n2").dependencies().fatal.isEmpty());
+            assertThat(cluster.node("n2").dependencies().fatal.get(0)).contains("start it again");
             cluster.stop("n2");
             cluster.restart("n2");
             if (!first.handle((reply, failure) -> failure == null && reply.isSuccess())
@@ -188,18 +188,18 @@ class AddMemberTest {
     void joinerThatTheLeaderGaveUpWaitingForStaysAndCanBeAdded() {
         // One voter remains, which cannot lose its leadership however busy the machine is.
         try (Cluster cluster = Cluster.start(directory, 2)) {
-            String asked = cluster.leader();
+            String viaMember = cluster.leader();
             String gone = cluster.follower();
             // Each entry fills most of a message. The joining node gets the entries before the second one, but not the
             // last configuration, which it needs to count as caught up.
-            cluster.put(asked, "k", "x".repeat(3 << 20));
-            long before = cluster.log(asked).getCommittedIndex();
-            cluster.put(asked, "k", "y".repeat(3 << 20));
-            change(cluster, asked, MembershipChange.newBuilder().setRemove(gone).build());
+            cluster.put(viaMember, "k", "x".repeat(3 << 20));
+            long before = cluster.log(viaMember).getCommittedIndex();
+            cluster.put(viaMember, "k", "y".repeat(3 << 20));
+            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(gone).build());
             cluster.stop(gone);
             cluster.start(cluster.address("n4"), List.of());
             cluster.partition().starve("n4", before);
-            CompletableFuture<Void> first = cluster.replica(asked).changeMembership(add(cluster.address("n4")));
+            CompletableFuture<Void> first = cluster.replica(viaMember).changeMembership(add(cluster.address("n4")));
             Cluster.await("the first entries", () -> cluster.log("n4").getLastIndex() >= before);
             cluster.partition().isolate("n4", List.of("n1", "n2", "n3"));
             Throwable refusal = catchThrowable(() -> Cluster.get(first));
@@ -208,10 +208,10 @@ class AddMemberTest {
             Cluster.await(
                     "the timeout after which a removed member stops",
                     () -> System.nanoTime() - silent > 4_000_000_000L);
-            assertThat(cluster.node("n4").parts().fatal).isEmpty();
+            assertThat(cluster.node("n4").dependencies().fatal).isEmpty();
 
             cluster.partition().heal();
-            change(cluster, asked, add(cluster.address("n4")));
+            change(cluster, viaMember, add(cluster.address("n4")));
 
             assertThat(cluster.read("n4", "k")).startsWith("y");
         }

@@ -67,7 +67,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** One running member, with its dependencies. */
-    record Node(RatisReplica replica, TestDependencies parts) {}
+    record Node(RatisReplica replica, TestDependencies dependencies) {}
 
     /** Starts members that form a new cluster. */
     static Cluster start(Path directory, int size) {
@@ -148,8 +148,8 @@ public final class Cluster implements AutoCloseable {
                 new ReplicaOptions.Timings(Duration.ofMillis(500), Duration.ofMillis(1_000), Duration.ofSeconds(5)),
                 ReplicaOptions.Storage.DEFAULT,
                 ReplicaOptions.Batching.DEFAULT));
-        TestDependencies parts = new TestDependencies(new Links(self.name()), stored);
-        Node node = new Node(RatisReplica.open(options, parts.parts()), parts);
+        TestDependencies dependencies = new TestDependencies(new Links(self.name()), stored);
+        Node node = new Node(RatisReplica.open(options, dependencies.dependencies()), dependencies);
         nodes.put(self.name(), node);
         return node;
     }

@@ -44,7 +44,7 @@ class EmptyStartTest {
             cluster.stop("n1");
             cluster.putWithRetries("n2", "k", "w");
             assertThat(cluster.read("n3", "k")).isEqualTo("w");
-            assertThat(cluster.node("n3").parts().fatal).isEmpty();
+            assertThat(cluster.node("n3").dependencies().fatal).isEmpty();
         }
     }
 
@@ -68,10 +68,10 @@ class EmptyStartTest {
         cluster.restart("n1");
         cluster.restart("n2");
         cluster.putWithRetries("n1", "k", value);
-        List<String> told = cluster.node("n3").parts().fatal;
-        Cluster.await("the request to restart", () -> !told.isEmpty());
+        List<String> fatalErrors = cluster.node("n3").dependencies().fatal;
+        Cluster.await("the request to restart", () -> !fatalErrors.isEmpty());
 
-        assertThat(told).singleElement().asString().contains("join as a replacement");
+        assertThat(fatalErrors).singleElement().asString().contains("join as a replacement");
         assertThat(cluster.replica("n3").core().applied().index()).isEqualTo(-1);
         cluster.stop("n3");
         cluster.start(cluster.address("n3"), cluster.all());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@link FeatureLevelNegotiator}. */
 @Timeout(90)
 class FeatureLevelNegotiatorTest {
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger queries = new AtomicInteger();
 
     @TempDir
     Path directory;
@@ -28,7 +28,7 @@ class FeatureLevelNegotiatorTest {
             cluster.start(3);
             cluster.transferLeadership("n1", "n1");
             // The leader polls n3, and the others compare hashes with it. By then each has done so several times.
-            Cluster.await("n3 to be asked", () -> asked.get() > 9);
+            Cluster.await("n3 to be asked", () -> queries.get() > 9);
             cluster.putWithRetries("n1", "k", "by the old rules");
             assertThat(level(cluster, cluster.leader())).isEqualTo(FeatureLevel.FIRST);
 
@@ -41,14 +41,14 @@ class FeatureLevelNegotiatorTest {
     }
 
     private static int level(Cluster cluster, String name) {
-        return cluster.node(name).parts().featureLevel.getAsInt();
+        return cluster.node(name).dependencies().featureLevel.getAsInt();
     }
 
     private MemberCalls ofTheFirstRelease(MemberCalls member) {
         return (MemberCalls) Proxy.newProxyInstance(
                 MemberCalls.class.getClassLoader(), new Class<?>[] {MemberCalls.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("stateHashes")) {
-                        asked.incrementAndGet();
+                        queries.incrementAndGet();
                         return member.stateHashes()
                                 .thenApply(response ->
                                         response.toBuilder().clearLevel().build());

@@ -14,8 +14,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 final class MembershipChanges {
     private MembershipChanges() {}
 
-    static void change(Cluster cluster, String asked, MembershipChange change) {
-        Cluster.get(cluster.replica(asked).changeMembership(change));
+    static void change(Cluster cluster, String viaMember, MembershipChange change) {
+        Cluster.get(cluster.replica(viaMember).changeMembership(change));
     }
 
     static MembershipChange add(PeerAddress address) {

@@ -32,20 +32,20 @@ class MembershipTest {
     void emptiedMemberComesBackByRemoveAndAdd() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 3, Cluster::tiny)) {
             String lost = cluster.follower();
-            String asked = cluster.leader();
-            cluster.put(asked, "k", "v");
-            cluster.putUntilPurged(asked, 5);
+            String viaMember = cluster.leader();
+            cluster.put(viaMember, "k", "v");
+            cluster.putUntilPurged(viaMember, 5);
             cluster.stop(lost);
             Directories.delete(directory.resolve(lost));
 
-            change(cluster, asked, MembershipChange.newBuilder().setRemove(lost).build());
+            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(lost).build());
             cluster.start(cluster.address(lost), List.of());
-            change(cluster, asked, add(cluster.address(lost)));
+            change(cluster, viaMember, add(cluster.address(lost)));
             assertThat(cluster.replica(lost).info().role()).isEqualTo(MemberRole.MEMBER_ROLE_LEARNER);
             assertThat(cluster.read(lost, "k")).isEqualTo("v");
             change(
                     cluster,
-                    asked,
+                    viaMember,
                     MembershipChange.newBuilder().setPromote(lost).build());
 
             Cluster.await(
@@ -53,13 +53,13 @@ class MembershipTest {
                     () -> cluster.replica(lost).info().role() == MemberRole.MEMBER_ROLE_FOLLOWER);
             // This member is now needed for the majority.
             String third = List.of("n1", "n2", "n3").stream()
-                    .filter(name -> !name.equals(asked) && !name.equals(lost))
+                    .filter(name -> !name.equals(viaMember) && !name.equals(lost))
                     .findFirst()
                     .orElseThrow();
             cluster.stop(third);
-            cluster.put(asked, "k", "w");
+            cluster.put(viaMember, "k", "w");
             assertThat(cluster.read(lost, "k")).isEqualTo("w");
-            assertThat(cluster.node(lost).parts().fatal).isEmpty();
+            assertThat(cluster.node(lost).dependencies().fatal).isEmpty();
         }
     }
 
@@ -67,21 +67,21 @@ class MembershipTest {
     @Test
     void aMemberStartedToJoinWithAnEmptyDirectoryReplacesItsPredecessor() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 2)) {
-            String asked = cluster.leader();
-            String other = asked.equals("n1") ? "n2" : "n1";
+            String viaMember = cluster.leader();
+            String other = viaMember.equals("n1") ? "n2" : "n1";
             cluster.start(cluster.address("n3"), List.of());
-            change(cluster, asked, add(cluster.address("n3")));
+            change(cluster, viaMember, add(cluster.address("n3")));
             change(
                     cluster,
-                    asked,
+                    viaMember,
                     MembershipChange.newBuilder().setPromote("n3").build());
-            cluster.put(asked, "k", "v");
+            cluster.put(viaMember, "k", "v");
 
-            losesItsDisk(cluster, "n3", asked);
-            losesItsDisk(cluster, other, asked);
+            losesItsDisk(cluster, "n3", viaMember);
+            losesItsDisk(cluster, other, viaMember);
 
             cluster.stop("n3");
-            cluster.putWithRetries(asked, "k", "w");
+            cluster.putWithRetries(viaMember, "k", "w");
             assertThat(cluster.read(other, "k")).isEqualTo("w");
         }
     }
@@ -104,29 +104,29 @@ class MembershipTest {
     void theOldDirectoryOfAReplacedMemberIsNotMistakenForItsSuccessor() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String replaced = cluster.follower();
-            String asked = cluster.leader();
-            cluster.put(asked, "before", "v");
+            String viaMember = cluster.leader();
+            cluster.put(viaMember, "before", "v");
             cluster.stop(replaced);
             Path old = directory.resolve("old");
             Files.move(directory.resolve(replaced), old);
             change(
                     cluster,
-                    asked,
+                    viaMember,
                     MembershipChange.newBuilder().setRemove(replaced).build());
             cluster.start(cluster.address(replaced), List.of());
-            change(cluster, asked, add(cluster.address(replaced)));
+            change(cluster, viaMember, add(cluster.address(replaced)));
             change(
                     cluster,
-                    asked,
+                    viaMember,
                     MembershipChange.newBuilder().setPromote(replaced).build());
             String away = List.of("n1", "n2", "n3").stream()
-                    .filter(name -> !name.equals(asked) && !name.equals(replaced))
+                    .filter(name -> !name.equals(viaMember) && !name.equals(replaced))
                     .findFirst()
                     .orElseThrow();
             cluster.stop(away);
-            cluster.putWithRetries(asked, "k", "acknowledged by the successor");
+            cluster.putWithRetries(viaMember, "k", "acknowledged by the successor");
             cluster.stop(replaced);
-            cluster.stop(asked);
+            cluster.stop(viaMember);
 
             Files.move(directory.resolve(replaced), directory.resolve("successor"));
             Files.move(old, directory.resolve(replaced));
@@ -137,10 +137,10 @@ class MembershipTest {
                 assertThat(cluster.replica(away).info().leader()).isNull();
                 return System.nanoTime() - start > 4_000_000_000L;
             });
-            cluster.restart(asked);
+            cluster.restart(viaMember);
 
             assertThat(cluster.read(away, "k")).isEqualTo("acknowledged by the successor");
-            assertThat(cluster.replica(asked).info().members())
+            assertThat(cluster.replica(viaMember).info().members())
                     .extracting(ReplicaInfo.MemberAddress::name)
                     .containsExactly("n1", "n2", "n3");
         }
@@ -150,16 +150,16 @@ class MembershipTest {
     void memberThatIsRemovedStopsAndSaysWhy() {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String gone = cluster.follower();
-            String asked = cluster.leader();
-            cluster.put(asked, "k", "v");
+            String viaMember = cluster.leader();
+            cluster.put(viaMember, "k", "v");
 
-            change(cluster, asked, MembershipChange.newBuilder().setRemove(gone).build());
+            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(gone).build());
 
             Cluster.await(
-                    gone + " to stop", () -> !cluster.node(gone).parts().fatal.isEmpty());
-            assertThat(cluster.node(gone).parts().fatal.get(0)).contains("was removed from the cluster");
-            assertThat(cluster.replica(asked).info().members()).hasSize(2);
-            cluster.put(asked, "k", "w");
+                    gone + " to stop", () -> !cluster.node(gone).dependencies().fatal.isEmpty());
+            assertThat(cluster.node(gone).dependencies().fatal.get(0)).contains("was removed from the cluster");
+            assertThat(cluster.replica(viaMember).info().members()).hasSize(2);
+            cluster.put(viaMember, "k", "w");
         }
     }
 
@@ -167,12 +167,12 @@ class MembershipTest {
     void aLeaderThatIsRemovedTransfersLeadershipFirst() {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String gone = cluster.leader();
-            String asked = cluster.follower();
+            String viaMember = cluster.follower();
 
-            change(cluster, asked, MembershipChange.newBuilder().setRemove(gone).build());
+            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(gone).build());
 
             assertThat(cluster.leader()).isNotEqualTo(gone);
-            cluster.put(asked, "k", "w");
+            cluster.put(viaMember, "k", "w");
         }
     }
 

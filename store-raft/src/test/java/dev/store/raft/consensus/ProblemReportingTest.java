@@ -84,6 +84,6 @@ class ProblemReportingTest {
         Cluster.await(
                 text, () -> Cluster.get(cluster.replica(member).localCalls().status()).getProblemsList().stream()
                         .anyMatch(problem -> problem.contains(text)));
-        assertThat(cluster.node(member).parts().fatal).isEmpty();
+        assertThat(cluster.node(member).dependencies().fatal).isEmpty();
     }
 }

@@ -78,7 +78,7 @@ class RatisPitfallsTest {
             cluster.put(leader, "first", "v");
             Cluster.await("the first entry", () -> cluster.readLocal(follower, "first")
                     .equals("v"));
-            MapKeyspace keyspace = cluster.node(follower).parts().keyspace();
+            MapKeyspace keyspace = cluster.node(follower).dependencies().keyspace();
 
             synchronized (keyspace) {
                 for (int i = 0; i < 100; i++) {
@@ -121,14 +121,14 @@ class RatisPitfallsTest {
             String sick = cluster.follower();
             cluster.put(leader, "k", "v");
 
-            cluster.node(sick).parts().keyspace().breakDown();
+            cluster.node(sick).dependencies().keyspace().breakDown();
             cluster.putWithRetries(leader, "k", "w");
 
             Cluster.await(
-                    sick + " to stop", () -> !cluster.node(sick).parts().fatal.isEmpty());
-            assertThat(cluster.node(sick).parts().fatal.get(0)).contains("cannot apply a log entry");
+                    sick + " to stop", () -> !cluster.node(sick).dependencies().fatal.isEmpty());
+            assertThat(cluster.node(sick).dependencies().fatal.get(0)).contains("cannot apply a log entry");
             cluster.putWithRetries(leader, "k", "x");
-            assertThat(cluster.node(leader).parts().fatal).isEmpty();
+            assertThat(cluster.node(leader).dependencies().fatal).isEmpty();
         }
     }
 
@@ -148,8 +148,8 @@ class RatisPitfallsTest {
             }
 
             Cluster.await(
-                    sick + " to stop", () -> !cluster.node(sick).parts().fatal.isEmpty());
-            assertThat(cluster.node(leader).parts().fatal).isEmpty();
+                    sick + " to stop", () -> !cluster.node(sick).dependencies().fatal.isEmpty());
+            assertThat(cluster.node(leader).dependencies().fatal).isEmpty();
         }
     }
 
@@ -161,13 +161,13 @@ class RatisPitfallsTest {
             cluster.put(leader, "k", "v");
             assertThat(cluster.read(odd, "k")).isEqualTo("v");
 
-            cluster.node(odd).parts().keyspace().corrupt();
+            cluster.node(odd).dependencies().keyspace().corrupt();
             cluster.put(leader, "k", "w");
 
             Cluster.await(
-                    odd + " to stop", () -> !cluster.node(odd).parts().fatal.isEmpty());
-            assertThat(cluster.node(odd).parts().fatal.get(0)).contains("differs from the others'", "2 of 3 voters");
-            assertThat(cluster.node(leader).parts().fatal).isEmpty();
+                    odd + " to stop", () -> !cluster.node(odd).dependencies().fatal.isEmpty());
+            assertThat(cluster.node(odd).dependencies().fatal.get(0)).contains("differs from the others'", "2 of 3 voters");
+            assertThat(cluster.node(leader).dependencies().fatal).isEmpty();
             cluster.stop(odd);
             assertThatThrownBy(() -> cluster.restart(odd))
                     .isInstanceOf(ReplicaException.class)

@@ -90,7 +90,7 @@ class RatisReplicaTest {
                     .isLessThan(500);
             String follower = cluster.follower();
             assertThat(cluster.read(follower, "k1999")).isEqualTo("v1999");
-            assertThat(cluster.node(follower).parts().revisions).hasSize(2_000).isSorted();
+            assertThat(cluster.node(follower).dependencies().revisions).hasSize(2_000).isSorted();
         }
     }
 
@@ -119,7 +119,7 @@ class RatisReplicaTest {
                 cluster.put("n1", "k" + i, "v" + i);
             }
             // Simulates a background flush: part of the log is already in the stored state.
-            cluster.node("n2").parts().keyspace().flush();
+            cluster.node("n2").dependencies().keyspace().flush();
 
             List.of("n1", "n2", "n3").forEach(cluster::stop);
             List.of("n1", "n2", "n3").forEach(cluster::restart);
@@ -129,7 +129,7 @@ class RatisReplicaTest {
                 assertThat(cluster.read(member, "k19")).isEqualTo("v19");
                 assertThat(cluster.replica(member).info().revision()).isEqualTo(20);
             }
-            assertThat(cluster.node("n2").parts().fatal).isEmpty();
+            assertThat(cluster.node("n2").dependencies().fatal).isEmpty();
         }
     }
 
@@ -177,8 +177,8 @@ class RatisReplicaTest {
 
     @Test
     void withoutALeaderWritesFailAtTheCallersTimeout() {
-        Timings patient = new Timings(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofHours(1));
-        try (Cluster cluster = Cluster.start(directory, 3, options -> withTimings(options, patient))) {
+        Timings longTimeouts = new Timings(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofHours(1));
+        try (Cluster cluster = Cluster.start(directory, 3, options -> withTimings(options, longTimeouts))) {
             cluster.leader();
             cluster.stop("n1");
             cluster.stop("n2");
@@ -307,11 +307,11 @@ class RatisReplicaTest {
                             .getTtlMs())
                     .isEqualTo(10_000);
 
-            assertThat(cluster.node(leader).parts().leases.calls).containsSubsequence("lead", "begin", "complete");
+            assertThat(cluster.node(leader).dependencies().leases.calls).containsSubsequence("lead", "begin", "complete");
             String next = cluster.transferLeadership(leader, "");
             Cluster.await(
                     "the old leader to follow",
-                    () -> cluster.node(leader).parts().leases.calls.contains("follow"));
+                    () -> cluster.node(leader).dependencies().leases.calls.contains("follow"));
             assertThat(cluster.leader()).isEqualTo(next);
         }
     }

@@ -101,9 +101,9 @@ class RelocationTest {
                             .setRaftEndpoint("127.0.0.1:1"))
                     .build();
 
-            for (String asked : List.of("n1", "n2")) {
+            for (String viaMember : List.of("n1", "n2")) {
                 assertThatThrownBy(() ->
-                                Cluster.get(cluster.replica(asked).localCalls().changeMembership(elsewhere)))
+                                Cluster.get(cluster.replica(viaMember).localCalls().changeMembership(elsewhere)))
                         .isInstanceOf(StoreException.class)
                         .hasMessageContaining("member \"n1\" of this cluster is already running at client-of-n1:1");
             }

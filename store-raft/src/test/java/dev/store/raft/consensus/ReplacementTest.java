@@ -67,7 +67,7 @@ class ReplacementTest {
             cluster.stop(leader);
             cluster.putWithRetries(third, "k", "x");
             assertThat(cluster.read(lost, "k")).isEqualTo("x");
-            assertThat(cluster.node(lost).parts().fatal).isEmpty();
+            assertThat(cluster.node(lost).dependencies().fatal).isEmpty();
         }
     }
 

@@ -70,14 +70,14 @@ class SnapshotTest {
 
                 Cluster.await(
                         "a snapshot on " + away,
-                        () -> !cluster.node(away).parts().installed.isEmpty());
+                        () -> !cluster.node(away).dependencies().installed.isEmpty());
                 assertThat(cluster.read(away, "k")).isEqualTo("after");
                 assertThat(value(old, "k")).as("a view of the replaced state").isEqualTo("before");
             }
-            assertThat(cluster.node(away).parts().installed.get(0)).isPositive();
+            assertThat(cluster.node(away).dependencies().installed.get(0)).isPositive();
             cluster.put(leader, "k", "later");
             assertThat(cluster.read(away, "k")).isEqualTo("later");
-            assertThat(cluster.node(away).parts().fatal).isEmpty();
+            assertThat(cluster.node(away).dependencies().fatal).isEmpty();
         }
     }
 
@@ -88,7 +88,7 @@ class SnapshotTest {
             cluster.putUntilPurged("n1", 0);
             // Simulates a background flush: the state is ahead of the latest snapshot, but behind the log.
             cluster.put("n1", "k", "flushed");
-            cluster.node("n1").parts().keyspace().flush();
+            cluster.node("n1").dependencies().keyspace().flush();
             cluster.put("n1", "k", "not flushed");
             long revision = cluster.replica("n1").info().revision();
 
@@ -98,7 +98,7 @@ class SnapshotTest {
             cluster.leader();
             assertThat(cluster.read("n1", "k")).isEqualTo("not flushed");
             assertThat(cluster.replica("n1").info().revision()).isEqualTo(revision);
-            assertThat(cluster.node("n1").parts().keyspace().skipped()).isPositive();
+            assertThat(cluster.node("n1").dependencies().keyspace().skipped()).isPositive();
         }
     }
 
@@ -129,7 +129,7 @@ class SnapshotTest {
 
             cluster.put("n1", "k", "later");
             assertThat(cluster.read("n1", "k")).isEqualTo("later");
-            assertThat(cluster.node("n1").parts().fatal).isEmpty();
+            assertThat(cluster.node("n1").dependencies().fatal).isEmpty();
         }
     }
 
@@ -155,7 +155,7 @@ class SnapshotTest {
             cluster.leader();
             cluster.putUntilPurged("n1", 0);
             cluster.put("n1", "k", "v");
-            cluster.node("n1").parts().keyspace().flush();
+            cluster.node("n1").dependencies().keyspace().flush();
             cluster.stop("n1");
             // The process died while Ratis replaced the snapshot directory.
             Files.move(directory.resolve("n1/snapshots"), directory.resolve("n1/snapshots.tmp2026"));
@@ -174,7 +174,7 @@ class SnapshotTest {
             cluster.leader();
             cluster.put("n1", "k", "v");
             cluster.put("n1", "k", "w");
-            cluster.node("n1").parts().keyspace().flush();
+            cluster.node("n1").dependencies().keyspace().flush();
             cluster.stop("n1");
             Directories.delete(DataDirectory.raftDirectory(directory.resolve("n1")));
             Path snapshots = directory.resolve("n1/snapshots");

@@ -34,7 +34,7 @@ final class TestDependencies {
         this.stored = stored;
     }
 
-    ReplicaDependencies parts() {
+    ReplicaDependencies dependencies() {
         AppliedListener listener = new AppliedListener() {
             @Override
             public void onApplied(List<RevisionEvents> changes, long currentRevision, long compactRevision) {

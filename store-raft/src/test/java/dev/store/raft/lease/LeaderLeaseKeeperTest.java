@@ -21,7 +21,7 @@ class LeaderLeaseKeeperTest {
     // The clock wraps in the middle of the tests, as System.nanoTime may.
     private long nanos = Long.MAX_VALUE - 2_000_000_000L;
     private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
-    private final LeaseStateModel table = new LeaseStateModel();
+    private final LeaseStateModel model = new LeaseStateModel();
 
     @Test
     void theLeaseClockStartsFromWhatWasReplicatedAndRunsOnlyOnALeader() {
@@ -45,7 +45,7 @@ class LeaderLeaseKeeperTest {
         assertThat(keeper.remainingMs(1)).isEqualTo(1);
         pass(1);
         assertThat(applyDue()).hasSize(1);
-        assertThat(table.has(1)).isFalse();
+        assertThat(model.has(1)).isFalse();
         assertThat(keeper.remainingMs(1)).isEqualTo(-1);
     }
 
@@ -77,7 +77,7 @@ class LeaderLeaseKeeperTest {
         assertThat(applyDue()).isEmpty();
         pass(1);
         applyDue();
-        assertThat(table.has(1)).isFalse();
+        assertThat(model.has(1)).isFalse();
     }
 
     @Test
@@ -153,7 +153,7 @@ class LeaderLeaseKeeperTest {
         grant(1, 5_000);
         Renewal renewal = keeper.begin("", List.of(1L));
         keeper.follow();
-        keeper.lead(TERM + 2, table.leaseTimeMs(), table.leases());
+        keeper.lead(TERM + 2, model.leaseTimeMs(), model.leases());
 
         assertThatThrownBy(() -> keeper.complete(renewal)).isInstanceOfSatisfying(StoreException.class, e -> {
             assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER);
@@ -215,8 +215,8 @@ class LeaderLeaseKeeperTest {
                 .build());
 
         assertThat(keeper.complete(renewal)).containsExactly(5_000L, 0L);
-        assertThat(table.has(1)).isTrue();
-        assertThat(table.has(2)).isFalse();
+        assertThat(model.has(1)).isTrue();
+        assertThat(model.has(2)).isFalse();
     }
 
     @Test
@@ -260,7 +260,7 @@ class LeaderLeaseKeeperTest {
 
         // The expiry was in the log all along, and now finds another epoch.
         expiry.forEach(this::apply);
-        assertThat(table.has(1)).isTrue();
+        assertThat(model.has(1)).isTrue();
     }
 
     @Test
@@ -271,7 +271,7 @@ class LeaderLeaseKeeperTest {
         assertThat(keeper.due()).hasSize(1);
         pass(10_100);
         assertThat(applyDue()).hasSize(1);
-        assertThat(table.has(1)).isFalse();
+        assertThat(model.has(1)).isFalse();
     }
 
     @Test
@@ -294,7 +294,7 @@ class LeaderLeaseKeeperTest {
 
         assertThat(due).hasSize(11);
         assertThat(due).allMatch(command -> command.getExpireLeases().getLeasesCount() <= 1_000);
-        assertThat(table.leases()).isEmpty();
+        assertThat(model.leases()).isEmpty();
     }
 
     @Test
@@ -358,7 +358,7 @@ class LeaderLeaseKeeperTest {
             pass(50);
         }
         assertThat(commands).isBetween(100, 110);
-        assertThat(table.leases()).isEmpty();
+        assertThat(model.leases()).isEmpty();
     }
 
     @Test
@@ -368,18 +368,18 @@ class LeaderLeaseKeeperTest {
         pass(5_000);
         List<Command> late = keeper.due();
         keeper.follow();
-        keeper.lead(TERM + 2, table.leaseTimeMs(), table.leases());
+        keeper.lead(TERM + 2, model.leaseTimeMs(), model.leases());
         pass(100);
         assertThat(keeper.complete(keeper.begin("", List.of(1L)))).containsExactly(5_000L);
 
-        late.forEach(command -> table.apply(
+        late.forEach(command -> model.apply(
                 new LeaseStateModel.Entry(TERM + 2, TERM + 2, keeper.leaseTimeMs() + 90_000, command), keeper));
 
-        assertThat(table.has(1)).isTrue();
+        assertThat(model.has(1)).isTrue();
     }
 
     private void lead() {
-        keeper.lead(TERM, table.leaseTimeMs(), table.leases());
+        keeper.lead(TERM, model.leaseTimeMs(), model.leases());
     }
 
     private void pass(long millis) {
@@ -411,6 +411,6 @@ class LeaderLeaseKeeperTest {
     }
 
     private void apply(Command command) {
-        table.apply(new LeaseStateModel.Entry(TERM, TERM, keeper.leaseTimeMs(), command), keeper);
+        model.apply(new LeaseStateModel.Entry(TERM, TERM, keeper.leaseTimeMs(), command), keeper);
     }
 }

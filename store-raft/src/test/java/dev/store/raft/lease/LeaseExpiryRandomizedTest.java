@@ -50,7 +50,7 @@ class LeaseExpiryRandomizedTest {
             proposeDue(random, false);
             applyAll();
         }
-        assertThat(members.get(leader).table.leases()).as("seed %d", seed).isEmpty();
+        assertThat(members.get(leader).model.leases()).as("seed %d", seed).isEmpty();
         assertThat(ended).as("seed %d: leases expired", seed).isGreaterThan(50);
     }
 
@@ -78,7 +78,7 @@ class LeaseExpiryRandomizedTest {
     }
 
     private void keepAlive(Member leading, long id, Random random) {
-        long asked = nanos;
+        long requestedNanos = nanos;
         Renewal renewal = leading.keeper.begin("", List.of(id));
         nanos += random.nextInt(random.nextInt(30) == 0 ? 7_000 : 300) * 1_000_000L;
         if (random.nextInt(5) == 0) {
@@ -99,7 +99,7 @@ class LeaseExpiryRandomizedTest {
         try {
             long ttl = leading.keeper.complete(renewal).get(0);
             if (ttl > 0) {
-                promisedNanos.merge(id, asked + ttl * 1_000_000, Math::max);
+                promisedNanos.merge(id, requestedNanos + ttl * 1_000_000, Math::max);
             }
         } catch (StoreException e) {
             assertThat(e.code().retryable()).isTrue();
@@ -112,7 +112,7 @@ class LeaseExpiryRandomizedTest {
         leader = next;
         applyAll();
         Member leading = members.get(leader);
-        leading.keeper.lead(term, leading.table.leaseTimeMs(), leading.table.leases());
+        leading.keeper.lead(term, leading.model.leaseTimeMs(), leading.model.leases());
     }
 
     private void proposeDue(Random random, boolean unreliable) {
@@ -146,9 +146,9 @@ class LeaseExpiryRandomizedTest {
     private void applyAll() {
         for (Member member : members) {
             while (member.applied < log.size()) {
-                member.table.apply(log.get(member.applied++), member.keeper);
+                member.model.apply(log.get(member.applied++), member.keeper);
             }
-            for (long id : member.table.takeEnded()) {
+            for (long id : member.model.takeEnded()) {
                 ended++;
                 assertThat(nanos).as("lease %d expired early", id).isGreaterThanOrEqualTo(promisedNanos.get(id));
             }
@@ -162,7 +162,7 @@ class LeaseExpiryRandomizedTest {
     }
 
     private final class Member {
-        private final LeaseStateModel table = new LeaseStateModel();
+        private final LeaseStateModel model = new LeaseStateModel();
         private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
         private int applied;
     }

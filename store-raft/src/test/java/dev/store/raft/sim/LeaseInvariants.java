@@ -18,8 +18,8 @@ final class LeaseInvariants {
     }
 
     /** Records that a grant or keepalive was acknowledged, which promises the TTL from the time of the request. */
-    void promised(long lease, long askedNanos, long ttlMs) {
-        long until = Math.max(promisedNanos.getOrDefault(lease, 0L), askedNanos + ttlMs * 1_000_000);
+    void promised(long lease, long requestedNanos, long ttlMs) {
+        long until = Math.max(promisedNanos.getOrDefault(lease, 0L), requestedNanos + ttlMs * 1_000_000);
         promisedNanos.put(lease, until);
         check(lease);
     }

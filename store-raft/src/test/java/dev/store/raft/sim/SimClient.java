@@ -85,7 +85,7 @@ final class SimClient {
                 throw new InvariantViolation("Exactly once", "a valid operation succeeds", result.toString());
             }
         } else if (result.hasTxn()) {
-            cluster.truth.acknowledged(id, sequence);
+            cluster.oracle.acknowledged(id, sequence);
             acknowledged++;
         }
         time.after(0, 150, this::next);
@@ -98,7 +98,7 @@ final class SimClient {
                 .setAcknowledgedBelow(sequence)
                 .build();
         Command.Builder command = Command.newBuilder().setOperation(operation);
-        long current = cluster.truth.revision();
+        long current = cluster.oracle.revision();
         if (current > 20 && time.chance(0.03)) {
             long revision = current - time.below(20);
             return command.setCompact(Compact.newBuilder().setRevision(revision))

@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class SimCluster {
     final SimTime time;
-    final SimOracle truth = new SimOracle();
+    final SimOracle oracle = new SimOracle();
     final LeaseInvariants leases;
     final SimBug bug;
     final List<SimMember> members = new ArrayList<>();

@@ -36,13 +36,13 @@ final class SimFaults {
         if (bug != SimBug.EVENT_DROPPED) {
             return revisions;
         }
-        List<RevisionEvents> told = new ArrayList<>();
+        List<RevisionEvents> delivered = new ArrayList<>();
         for (RevisionEvents revision : revisions) {
             List<KeyEvent> events = revision.events();
             boolean drop = events.size() > 1 && ++announcements % 10 == 0;
-            told.add(drop ? new RevisionEvents(revision.revision(), events.subList(1, events.size())) : revision);
+            delivered.add(drop ? new RevisionEvents(revision.revision(), events.subList(1, events.size())) : revision);
         }
-        return told;
+        return delivered;
     }
 
     /** Returns an entry as it is applied. */
@@ -103,9 +103,9 @@ final class SimFaults {
     MemoryStore afterCrash(MemoryStore store) {
         MemoryStore crashed = store.crash();
         if (staleState != null) {
-            WriteBatchBuffer image = new WriteBatchBuffer();
-            image.put(META_STATE, staleState);
-            crashed.write(image);
+            WriteBatchBuffer writeBatch = new WriteBatchBuffer();
+            writeBatch.put(META_STATE, staleState);
+            crashed.write(writeBatch);
         }
         return crashed;
     }

@@ -48,7 +48,7 @@ final class SimLeaseOwner {
         lease = client * 1_000 + sequence;
         ttlMs = TTLS_MS[time.below(TTLS_MS.length)];
         beatsLeft = time.below(12);
-        long asked = time.nowNanos();
+        long requestedNanos = time.nowNanos();
         Command command = operation()
                 .setGrantLease(GrantLease.newBuilder().setLeaseId(lease).setTtlMs(ttlMs))
                 .build();
@@ -56,7 +56,7 @@ final class SimLeaseOwner {
                 anyLeader(),
                 command,
                 () -> {
-                    cluster.leases.promised(lease, asked, ttlMs);
+                    cluster.leases.promised(lease, requestedNanos, ttlMs);
                     attach();
                     beatLater();
                 },
@@ -93,7 +93,7 @@ final class SimLeaseOwner {
     /** Performs one keepalive, in the same steps as a leader. */
     private void beat() {
         SimMember member = anyLeader();
-        long asked = time.nowNanos();
+        long requestedNanos = time.nowNanos();
         if (member != null) {
             long term = member.leadsInTerm();
             int incarnation = member.incarnation();
@@ -102,7 +102,7 @@ final class SimLeaseOwner {
                 LeaseKeeper.Renewal renewal = keeper.begin("", List.of(lease));
                 time.after(0, cluster.calm ? 5 : 120, () -> {
                     if (member.incarnation() == incarnation) {
-                        proved(member, keeper, renewal, term, asked);
+                        proved(member, keeper, renewal, term, requestedNanos);
                     }
                 });
             } catch (StoreException e) {
@@ -112,7 +112,7 @@ final class SimLeaseOwner {
         beatLater();
     }
 
-    private void proved(SimMember member, LeaseKeeper keeper, LeaseKeeper.Renewal renewal, long term, long asked) {
+    private void proved(SimMember member, LeaseKeeper keeper, LeaseKeeper.Renewal renewal, long term, long requestedNanos) {
         boolean leads = cluster.leads(member, term) || cluster.bug == SimBug.KEEPALIVE_WITHOUT_PROOF;
         if (!leads) {
             if (time.chance(0.5)) {
@@ -121,25 +121,25 @@ final class SimLeaseOwner {
             return;
         }
         if (renewal.toRenew().isEmpty()) {
-            complete(keeper, renewal, asked);
+            complete(keeper, renewal, requestedNanos);
             return;
         }
         Command command = Command.newBuilder()
                 .setRenewLeases(RenewLeases.newBuilder().addAllLeaseIds(renewal.toRenew()))
                 .build();
         if (cluster.bug == SimBug.KEEPALIVE_WITHOUT_RENEWAL) {
-            cluster.leases.promised(renewal.leaseIds().get(0), asked, ttlMs);
+            cluster.leases.promised(renewal.leaseIds().get(0), requestedNanos, ttlMs);
             return;
         }
-        propose(member, command, () -> complete(keeper, renewal, asked), () -> keeper.abandon(renewal));
+        propose(member, command, () -> complete(keeper, renewal, requestedNanos), () -> keeper.abandon(renewal));
     }
 
-    private void complete(LeaseKeeper keeper, LeaseKeeper.Renewal renewal, long asked) {
+    private void complete(LeaseKeeper keeper, LeaseKeeper.Renewal renewal, long requestedNanos) {
         try {
             long granted = keeper.complete(renewal).get(0);
             if (granted > 0) {
                 renewals++;
-                cluster.leases.promised(renewal.leaseIds().get(0), asked, granted);
+                cluster.leases.promised(renewal.leaseIds().get(0), requestedNanos, granted);
             }
         } catch (StoreException e) {
             // The keepalive was not acknowledged, so nothing was promised.

@@ -285,7 +285,7 @@ final class SimMember implements WatchSource, AppliedListener {
         if (keyspace.applied().index() != index) {
             throw SimOracle.disagree("member " + id + " is at " + keyspace.applied() + " after entry " + index);
         }
-        cluster.truth.applied(id, index, keyspace.stats().stateHash());
+        cluster.oracle.applied(id, index, keyspace.stats().stateHash());
         noteExpiries(batch, results);
         if (entry.proposal().isOf(id, incarnation) && (cluster.calm || !time.chance(0.1))) {
             List<PendingCommand> pending = entry.proposal().takePending();
@@ -325,7 +325,7 @@ final class SimMember implements WatchSource, AppliedListener {
 
     @Override
     public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
-        cluster.truth.announced(id, revisions, announcedRevision);
+        cluster.oracle.announced(id, revisions, announcedRevision);
         announcedRevision = currentRevision;
         hub.onApplied(faults.announced(revisions), currentRevision, compactRevision);
     }

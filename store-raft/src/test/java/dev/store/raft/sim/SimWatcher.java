@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SimWatcher {
     private final SimCluster cluster;
     private final SimTime time;
-    private final WatchInvariants promises;
+    private final WatchInvariants invariants;
     private WatchSpec spec;
     private @Nullable SimMember member;
     private @Nullable Watcher watcher;
@@ -34,13 +34,13 @@ final class SimWatcher {
         this.cluster = cluster;
         this.time = cluster.time;
         this.spec = spec(0);
-        this.promises = new WatchInvariants(cluster.truth, "watcher " + number, spec);
+        this.invariants = new WatchInvariants(cluster.oracle, "watcher " + number, spec);
         time.after(0, 5_000, this::connect);
         time.every(500, 4_000, this::disturb);
     }
 
     int delivered() {
-        return promises.delivered();
+        return invariants.delivered();
     }
 
     int lagged() {
@@ -52,7 +52,7 @@ final class SimWatcher {
     }
 
     void finished() {
-        promises.finished();
+        invariants.finished();
     }
 
     /** Called when the watcher's member has crashed. */
@@ -61,7 +61,7 @@ final class SimWatcher {
         member = null;
         watcher = null;
         heldBack = null;
-        promises.disconnected();
+        invariants.disconnected();
         time.after(5, 500, this::connect);
     }
 
@@ -76,9 +76,9 @@ final class SimWatcher {
             return;
         }
         SimMember chosen = ready.get(time.below(ready.size()));
-        if (promises.position() >= 0) {
+        if (invariants.position() >= 0) {
             resumed++;
-            spec = resuming(promises.position() + 1);
+            spec = resuming(invariants.position() + 1);
         }
         int mine = ++connection;
         member = chosen;
@@ -158,18 +158,18 @@ final class SimWatcher {
 
     private void note(WatchOutput output) {
         if (output instanceof WatchOutput.Created created) {
-            promises.created(created, revisionAtOpen);
+            invariants.created(created, revisionAtOpen);
         } else if (output instanceof WatchOutput.Events events) {
             boolean marked = events.fragment() && cluster.bug != SimBug.FRAGMENT_MARK_LOST;
-            promises.events(new WatchOutput.Events(events.revision(), events.events(), marked), compactRevision());
+            invariants.events(new WatchOutput.Events(events.revision(), events.events(), marked), compactRevision());
         } else if (output instanceof WatchOutput.SnapshotEntries entries) {
-            promises.entries(entries);
+            invariants.entries(entries);
         } else if (output instanceof WatchOutput.SnapshotComplete complete) {
-            promises.complete(complete);
+            invariants.complete(complete);
         } else if (output instanceof WatchOutput.Progress progress) {
             boolean early = cluster.bug == SimBug.PROGRESS_TOO_EARLY;
-            long known = cluster.truth.revision();
-            promises.progress(early ? new WatchOutput.Progress(known) : progress, known);
+            long known = cluster.oracle.revision();
+            invariants.progress(early ? new WatchOutput.Progress(known) : progress, known);
         } else if (output instanceof WatchOutput.Lagging) {
             lagged++;
         } else if (output instanceof WatchOutput.Canceled canceled) {
@@ -179,9 +179,9 @@ final class SimWatcher {
 
     private void canceled(WatchOutput.Canceled canceled) {
         if (canceled.code() == ErrorCode.COMPACTED) {
-            promises.compacted(canceled, compactRevision());
-            spec = spec(cluster.truth.revision());
-            promises.restart(spec);
+            invariants.compacted(canceled, compactRevision());
+            spec = spec(cluster.oracle.revision());
+            invariants.restart(spec);
         } else if (canceled.code() != ErrorCode.NOT_READY) {
             throw new InvariantViolation(
                     "Resumable", "a watch is canceled only for a valid reason", canceled.toString());

@@ -44,7 +44,7 @@ final class Simulation {
         simulation.storm();
         simulation.calm();
         simulation.checkEnd();
-        return simulation.metrics();
+        return simulation.stats();
     }
 
     private void storm() {
@@ -102,11 +102,11 @@ final class Simulation {
         return cluster.members.get(time.below(MEMBERS));
     }
 
-    private Stats metrics() {
+    private Stats stats() {
         return new Stats(
                 time.steps(),
                 cluster.log.size(),
-                cluster.truth.revision(),
+                cluster.oracle.revision(),
                 watchers.stream().mapToInt(SimWatcher::delivered).sum(),
                 watchers.stream().mapToInt(SimWatcher::lagged).sum(),
                 watchers.stream().mapToInt(SimWatcher::resumed).sum(),

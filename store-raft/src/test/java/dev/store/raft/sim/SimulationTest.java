@@ -28,9 +28,9 @@ class SimulationTest {
         boolean inABuild = wanted == null && replayed == null;
         long startNanos = System.nanoTime();
 
-        FaultCoverage bites = new FaultCoverage();
+        FaultCoverage coverage = new FaultCoverage();
         for (long seed = first; seed < first + seeds; seed++) {
-            bites.add(run(seed, SimBug.NONE));
+            coverage.add(run(seed, SimBug.NONE));
             boolean late = System.nanoTime() - startNanos > TIME_IN_A_BUILD.toNanos();
             // A slow machine runs fewer seeds instead of delaying the build.
             if (inABuild && late && seed - first >= FEWEST_SEEDS) {
@@ -38,7 +38,7 @@ class SimulationTest {
             }
         }
         if (inABuild) {
-            bites.check();
+            coverage.check();
         }
     }
 

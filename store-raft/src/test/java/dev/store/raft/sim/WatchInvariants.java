@@ -27,8 +27,8 @@ final class WatchInvariants {
             "progress R: every event up to R has arrived, and every later event has a higher revision";
     private static final String SNAPSHOT = "the snapshot is the state at its revision, and the changes after it follow";
 
-    private final SimOracle truth;
-    private final String who;
+    private final SimOracle oracle;
+    private final String watcherName;
     private WatchSpec spec;
     // All events up to this revision have arrived; -1 before the watch was created.
     private long position = -1;
@@ -37,9 +37,9 @@ final class WatchInvariants {
     private final List<KeyValue> entries = new ArrayList<>();
     private int delivered;
 
-    WatchInvariants(SimOracle truth, String who, WatchSpec spec) {
-        this.truth = truth;
-        this.who = who;
+    WatchInvariants(SimOracle oracle, String watcherName, WatchSpec spec) {
+        this.oracle = oracle;
+        this.watcherName = watcherName;
         this.spec = spec;
     }
 
@@ -89,7 +89,7 @@ final class WatchInvariants {
     }
 
     void complete(WatchOutput.SnapshotComplete complete) {
-        List<KeyValue> expected = truth.entries(spec, complete.revision());
+        List<KeyValue> expected = oracle.entries(spec, complete.revision());
         check(expected.equals(entries), "Snapshot", SNAPSHOT, "got " + entries + " for " + expected);
         entries.clear();
         position = complete.revision();
@@ -105,7 +105,7 @@ final class WatchInvariants {
                 throw new IllegalStateException(e);
             }
         }
-        List<KeyEvent> wanted = truth.wanted(spec, position, batch.revision());
+        List<KeyEvent> wanted = oracle.wanted(spec, position, batch.revision());
         boolean partly = batch.fragment() && spec.fragment();
         boolean right = partly ? got.size() < wanted.size() : got.size() == wanted.size();
         for (int i = 0; right && i < got.size(); i++) {
@@ -131,7 +131,7 @@ final class WatchInvariants {
         long revision = progress.revision();
         check(partial.isEmpty(), "Bookmarkable", BOOKMARKABLE, progress + " within a revision");
         check(revision <= dispatchedAtMost, "Bookmarkable", BOOKMARKABLE, progress + " names a future revision");
-        List<KeyEvent> missing = truth.wanted(spec, position, revision);
+        List<KeyEvent> missing = oracle.wanted(spec, position, revision);
         check(missing.isEmpty(), "Bookmarkable", BOOKMARKABLE, progress + ", but missing is " + missing);
         if (revision > position) {
             position = revision;
@@ -152,7 +152,7 @@ final class WatchInvariants {
 
     /** Checks that all events have arrived, once the simulation is idle. */
     void finished() {
-        List<KeyEvent> missing = truth.wanted(spec, Math.max(0, position), truth.revision());
+        List<KeyEvent> missing = oracle.wanted(spec, Math.max(0, position), oracle.revision());
         check(missing.isEmpty(), "Reliable", RELIABLE, "never got " + missing + " after revision " + position);
     }
 
@@ -190,7 +190,7 @@ final class WatchInvariants {
             check(gotOf.containsKey(revision.getKey()) || batch.fragment(), "Reliable", RELIABLE, what);
             check(revision.getValue().equals(gotOf.get(revision.getKey())), "Atomic", ATOMIC, what);
         }
-        throw new InvariantViolation("Content", "events say what happened", who + ": " + what);
+        throw new InvariantViolation("Content", "events say what happened", watcherName + ": " + what);
     }
 
     private static String brief(List<Event> events) {
@@ -203,7 +203,7 @@ final class WatchInvariants {
 
     private void check(boolean holds, String name, String promise, String what) {
         if (!holds) {
-            throw new InvariantViolation(name, promise, who + ": " + what);
+            throw new InvariantViolation(name, promise, watcherName + ": " + what);
         }
     }
 }

@@ -24,28 +24,28 @@ class BackgroundErrorsTest {
 
     @Test
     void aFailedFlushIsReportedWithoutFurtherWrites(@TempDir Path directory) throws Exception {
-        CompletableFuture<String> told = new CompletableFuture<>();
+        CompletableFuture<String> reported = new CompletableFuture<>();
         Path database = directory.resolve("db");
-        try (RocksStore store = RocksStore.open(database, SMALL, told::complete)) {
+        try (RocksStore store = RocksStore.open(database, SMALL, reported::complete)) {
             delete(database);
             fillMemory(store);
 
-            assertThat(told.get(20, TimeUnit.SECONDS)).contains("background error", "No such file or directory");
+            assertThat(reported.get(20, TimeUnit.SECONDS)).contains("background error", "No such file or directory");
         }
     }
 
     /** The listener exits the process, and exit would wait forever if the listener ran on a RocksDB thread. */
     @Test
     void aFailedCompactionIsReportedOnAJavaThread(@TempDir Path directory) throws Exception {
-        CompletableFuture<String> told = new CompletableFuture<>();
+        CompletableFuture<String> reported = new CompletableFuture<>();
         Consumer<String> listener =
-                error -> told.complete(Thread.currentThread().getName() + ": " + error);
+                error -> reported.complete(Thread.currentThread().getName() + ": " + error);
         try (RocksStore store = RocksStore.open(directory, SMALL, listener)) {
             writeFile(store);
             damageFirstBlocks(directory);
             causeCompaction(store);
 
-            assertThat(told.get(20, TimeUnit.SECONDS)).contains("storage-errors", "checksum mismatch");
+            assertThat(reported.get(20, TimeUnit.SECONDS)).contains("storage-errors", "checksum mismatch");
         }
     }
 
@@ -62,11 +62,11 @@ class BackgroundErrorsTest {
     private static void writeFile(RocksStore store) {
         byte[] value = new byte[1_000];
         new Random(1).nextBytes(value);
-        WriteBatchBuffer image = new WriteBatchBuffer();
-        image.put(new byte[] {'a'}, value);
+        WriteBatchBuffer batch = new WriteBatchBuffer();
+        batch.put(new byte[] {'a'}, value);
         // Files with one row each would be moved without being read.
-        image.put(new byte[] {'b'}, value);
-        store.write(image);
+        batch.put(new byte[] {'b'}, value);
+        store.write(batch);
         store.flush();
     }
 
@@ -84,9 +84,9 @@ class BackgroundErrorsTest {
     private static void fillMemory(RocksStore store) {
         try {
             for (int i = 0; i < 400; i++) {
-                WriteBatchBuffer image = new WriteBatchBuffer();
-                image.put(ByteBuffer.allocate(5).put((byte) 'a').putInt(i).array(), new byte[1_000]);
-                store.write(image);
+                WriteBatchBuffer batch = new WriteBatchBuffer();
+                batch.put(ByteBuffer.allocate(5).put((byte) 'a').putInt(i).array(), new byte[1_000]);
+                store.write(batch);
             }
         } catch (StorageException e) {
             // The first write after the failure throws too.

@@ -56,9 +56,9 @@ public final class MemoryStore implements OrderedStore {
     }
 
     @Override
-    public synchronized void write(WriteBatchBuffer image) {
+    public synchronized void write(WriteBatchBuffer batch) {
         writes++;
-        image.forEach(new WriteBatchBuffer.Visitor() {
+        batch.forEach(new WriteBatchBuffer.Visitor() {
             @Override
             public void put(byte[] key, byte[] value) {
                 rows.put(key, value);

@@ -36,16 +36,16 @@ class RocksStoreTest {
     @Test
     void rowsOfTheLogAndOthersAreWrittenReadAndDeletedInOneBatch() {
         try (RocksStore store = open(directory)) {
-            write(store, image -> {
-                image.put(bytes("a1"), bytes("one"));
-                image.put(bytes("r1"), bytes("two"));
-                image.put(bytes("r2"), bytes("x".repeat(300)));
-                image.put(bytes("s1"), bytes("four"));
+            write(store, writeBatch -> {
+                writeBatch.put(bytes("a1"), bytes("one"));
+                writeBatch.put(bytes("r1"), bytes("two"));
+                writeBatch.put(bytes("r2"), bytes("x".repeat(300)));
+                writeBatch.put(bytes("s1"), bytes("four"));
             });
-            write(store, image -> {
-                image.delete(bytes("r1"));
-                image.delete(bytes("s1"));
-                image.put(bytes("r3"), new byte[0]);
+            write(store, writeBatch -> {
+                writeBatch.delete(bytes("r1"));
+                writeBatch.delete(bytes("s1"));
+                writeBatch.put(bytes("r3"), new byte[0]);
             });
 
             assertThat(get(store, "a1")).isEqualTo("one");
@@ -63,7 +63,7 @@ class RocksStoreTest {
     @Test
     void aThreadThatMustNotWaitForTheDiskReadsOnlyWhatIsInMemory() {
         try (RocksStore store = open(directory)) {
-            write(store, image -> image.put(bytes("a1"), bytes("one")));
+            write(store, writeBatch -> writeBatch.put(bytes("a1"), bytes("one")));
             assertThat(MemoryOnly.<String>read(() -> get(store, "a1"))).isEqualTo("one");
             store.flush();
         }
@@ -83,24 +83,24 @@ class RocksStoreTest {
 
     @Test
     void equalRowsAreEqualImagesWhereverTheyAreKept() {
-        WriteBatchBuffer image = new WriteBatchBuffer();
-        image.put(bytes("r1"), bytes("v"));
-        int checksum = image.checksum();
+        WriteBatchBuffer writeBatch = new WriteBatchBuffer();
+        writeBatch.put(bytes("r1"), bytes("v"));
+        int checksum = writeBatch.checksum();
 
-        assertThat(image.toByteArray(1)).hasSize((int) image.sizeBytes() + 1);
-        assertThat(image.checksum()).isEqualTo(checksum);
-        assertThatThrownBy(() -> image.toByteArray(128)).hasMessageContaining("128");
+        assertThat(writeBatch.toByteArray(1)).hasSize((int) writeBatch.sizeBytes() + 1);
+        assertThat(writeBatch.checksum()).isEqualTo(checksum);
+        assertThatThrownBy(() -> writeBatch.toByteArray(128)).hasMessageContaining("128");
     }
 
     @Test
     void aBatchMayHoldManyRowsOfTheLogBetweenOthers() {
         try (RocksStore store = open(directory)) {
-            write(store, image -> {
+            write(store, writeBatch -> {
                 for (int i = 0; i < 1_000; i++) {
-                    image.put(bytes("a" + i), bytes("of a " + i));
-                    image.put(bytes("r" + i), bytes("of r " + i));
+                    writeBatch.put(bytes("a" + i), bytes("of a " + i));
+                    writeBatch.put(bytes("r" + i), bytes("of r " + i));
                 }
-                image.delete(bytes("r500"));
+                writeBatch.delete(bytes("r500"));
             });
 
             assertThat(keys(store, "a", "b")).hasSize(1_000);
@@ -128,12 +128,12 @@ class RocksStoreTest {
         Path running = directory.resolve("running");
         try (RocksOptions options = new RocksOptions(SMALL, problem -> {});
                 ColumnFamilies families = ColumnFamilies.open(running, options)) {
-            WriteBatchBuffer image = new WriteBatchBuffer();
+            WriteBatchBuffer writeBatch = new WriteBatchBuffer();
             for (int i = 1; i <= 2_000; i++) {
-                image.clear();
-                image.put(bytes("a"), ByteBuffer.allocate(400).putInt(i).array());
-                image.put(numbered(i), new byte[10]);
-                write(families, image);
+                writeBatch.clear();
+                writeBatch.put(bytes("a"), ByteBuffer.allocate(400).putInt(i).array());
+                writeBatch.put(numbered(i), new byte[10]);
+                write(families, writeBatch);
             }
             families.db().pauseBackgroundWork();
             copy(running, crashed);
@@ -155,12 +155,12 @@ class RocksStoreTest {
                 ColumnFamilies families = ColumnFamilies.open(directory, options)) {
             ColumnFamilyHandle log = families.of(numbered(0));
             for (int i = 1; i < 100_000 && !reachedALowerLevel(families.db(), log); i++) {
-                WriteBatchBuffer image = new WriteBatchBuffer();
-                image.put(bytes("a" + i % 100), new byte[100]);
+                WriteBatchBuffer writeBatch = new WriteBatchBuffer();
+                writeBatch.put(bytes("a" + i % 100), new byte[100]);
                 for (int row = 0; row < 20; row++) {
-                    image.put(numbered(20 * i + row), new byte[300]);
+                    writeBatch.put(numbered(20 * i + row), new byte[300]);
                 }
-                write(families, image);
+                write(families, writeBatch);
             }
 
             Map<String, String> metrics = families.db().getMapProperty(log, "rocksdb.cfstats");
@@ -220,9 +220,9 @@ class RocksStoreTest {
                 .anyMatch(file -> file.level() > 0 && new String(file.columnFamilyName(), UTF_8).equals(name));
     }
 
-    private static void write(ColumnFamilies families, WriteBatchBuffer image) throws RocksDBException {
+    private static void write(ColumnFamilies families, WriteBatchBuffer writeBatch) throws RocksDBException {
         try (WriteOptions writes = new WriteOptions().setDisableWAL(true);
-                WriteBatch batch = new WriteBatch(image.toByteArray(families.logFamily()))) {
+                WriteBatch batch = new WriteBatch(writeBatch.toByteArray(families.logFamily()))) {
             families.db().write(writes, batch);
         }
     }
@@ -257,9 +257,9 @@ class RocksStoreTest {
     }
 
     private static void write(RocksStore store, Consumer<WriteBatchBuffer> rows) {
-        WriteBatchBuffer image = new WriteBatchBuffer();
-        rows.accept(image);
-        store.write(image);
+        WriteBatchBuffer writeBatch = new WriteBatchBuffer();
+        rows.accept(writeBatch);
+        store.write(writeBatch);
     }
 
     private static @Nullable String get(RocksStore store, String key) {

@@ -32,7 +32,7 @@ class LargeRevisionTest implements WatchSource, AppliedListener {
     private final RingWatchHub hub = new RingWatchHub(this, WatchOptions.DEFAULTS, threads.asWatchThreads());
 
     @Test
-    void itComesInPartsEachOfWhichIsSmallAndNothingIsLostOrRepeated() {
+    void aLargeRevisionArrivesInSmallFragmentsWithoutLossOrRepeats() {
         putKeys();
         WatchConsumer parts = new WatchConsumer(
                 hub, threads, new SpecBuilder().fragment(true).previous(true).build());

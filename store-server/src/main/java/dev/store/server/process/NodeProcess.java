@@ -186,10 +186,10 @@ public final class NodeProcess implements FatalHandler {
 
     /** Runs the direct memory watchdog. This non-daemon thread also keeps the process alive. */
     private static void watchMemory() {
-        DirectMemoryWatchdog watch = DirectMemoryWatchdog.ofProcess(NodeProcess::outOfMemory);
+        DirectMemoryWatchdog memoryWatchdog = DirectMemoryWatchdog.ofProcess(NodeProcess::outOfMemory);
         try {
             while (true) {
-                watch.check();
+                memoryWatchdog.check();
                 Thread.sleep(1_000);
             }
         } catch (InterruptedException e) {

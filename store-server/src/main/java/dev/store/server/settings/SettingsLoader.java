@@ -13,10 +13,10 @@ public final class SettingsLoader {
      * @throws SettingsException with all problems
      */
     public static EffectiveSettings load(SettingsSources sources) {
-        SettingsErrors problems = new SettingsErrors();
-        SettingValues values = sources.read(ServerSettings.CATALOG, problems);
+        SettingsErrors errors = new SettingsErrors();
+        SettingValues values = sources.read(ServerSettings.CATALOG, errors);
         ServerSettings settings = new ServerSettings(values);
-        problems.throwIfAny(SettingsException::new);
+        errors.throwIfAny(SettingsException::new);
         return new EffectiveSettings(settings, values);
     }
 }

@@ -29,7 +29,7 @@ public final class SettingsPrinter {
                 String value = values.text(setting);
                 String comment = "  # " + values.origin(setting) + "\n";
                 text.append("  ").append(section.keyOf(setting)).append(':');
-                if (setting.kind().list() && !value.isEmpty()) {
+                if (setting.type().list() && !value.isEmpty()) {
                     text.append(comment);
                     SettingType.items(value)
                             .forEach(item ->

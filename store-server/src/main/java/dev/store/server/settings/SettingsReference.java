@@ -23,7 +23,7 @@ public final class SettingsReference {
     public static boolean isSwitch(String name) {
         return ServerSettings.CATALOG
                 .find(name)
-                .filter(setting -> setting.kind().equals(SettingType.SWITCH))
+                .filter(setting -> setting.type().equals(SettingType.SWITCH))
                 .isPresent();
     }
 
@@ -31,10 +31,10 @@ public final class SettingsReference {
         List<String> lines = new ArrayList<>();
         for (Setting<?> setting : catalog.settings()) {
             String value = setting.defaultText().isEmpty() ? "" : " [" + setting.defaultText() + "]";
-            String range = setting.kind().range().isEmpty()
+            String range = setting.type().range().isEmpty()
                     ? ""
-                    : "  " + setting.kind().range();
-            lines.add("  --" + setting.name() + "=" + setting.kind().label().toUpperCase(Locale.ROOT) + value + range);
+                    : "  " + setting.type().range();
+            lines.add("  --" + setting.name() + "=" + setting.type().label().toUpperCase(Locale.ROOT) + value + range);
             wrap(setting.meaning(), lines);
         }
         return lines;
@@ -47,9 +47,9 @@ public final class SettingsReference {
             text.append("\n### ").append(section.name()).append("\n\n");
             text.append("| key | value | default | environment | meaning |\n|---|---|---|---|---|\n");
             for (Setting<?> setting : section.settings()) {
-                String range = setting.kind().range();
+                String range = setting.type().range();
                 text.append("| `").append(setting.name()).append("` | ");
-                text.append(setting.kind().label()).append(range.isEmpty() ? "" : ": " + range);
+                text.append(setting.type().label()).append(range.isEmpty() ? "" : ": " + range);
                 text.append(" | ").append(setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`");
                 text.append(" | `").append(setting.environmentName()).append("` | ");
                 text.append(setting.meaning()).append(" |\n");

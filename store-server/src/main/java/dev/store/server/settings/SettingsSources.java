@@ -47,24 +47,24 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
     }
 
     /** Merges the sources into the effective raw value of each setting. */
-    public SettingValues read(SettingsCatalog catalog, SettingsErrors problems) {
+    public SettingValues read(SettingsCatalog catalog, SettingsErrors errors) {
         Map<String, RawValue> given = new LinkedHashMap<>();
         if (file != null) {
-            given.putAll(SettingsFile.read(catalog, file, problems));
+            given.putAll(SettingsFile.read(catalog, file, errors));
         }
-        given.putAll(fromEnvironment(catalog, problems));
+        given.putAll(fromEnvironment(catalog, errors));
         flags.forEach((name, text) -> {
             if (catalog.find(name).isPresent()) {
                 given.put(name, new RawValue(text, "--" + name));
             } else {
-                problems.add("--" + name + ": unknown flag"
+                errors.add("--" + name + ": unknown flag"
                         + Suggestion.forName(name, catalog.names()).replace("mean ", "mean --"));
             }
         });
-        return new SettingValues(catalog, given, problems);
+        return new SettingValues(catalog, given, errors);
     }
 
-    private Map<String, RawValue> fromEnvironment(SettingsCatalog catalog, SettingsErrors problems) {
+    private Map<String, RawValue> fromEnvironment(SettingsCatalog catalog, SettingsErrors errors) {
         Map<String, String> names = new LinkedHashMap<>();
         catalog.settings().forEach(setting -> names.put(setting.environmentName(), setting.name()));
         // Other Store programs have their own variables (STORE_ENDPOINTS), so only those named after a section belong
@@ -78,7 +78,7 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
             if (name != null) {
                 given.put(name, new RawValue(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
             } else if (prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text)) {
-                problems.add(
+                errors.add(
                         variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));
             }
         });

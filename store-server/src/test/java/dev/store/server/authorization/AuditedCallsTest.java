@@ -142,7 +142,7 @@ class AuditedCallsTest {
                 .setPassword("canary-first")
                 .setNewPassword("canary-second")
                 .build());
-        http.response("POST", "/v3/auth/authenticate", "anonymous", "{\"name\":\"alice\",\"password\":\"canary-x\"}");
+        http.send("POST", "/v3/auth/authenticate", "anonymous", "{\"name\":\"alice\",\"password\":\"canary-x\"}");
 
         List<JsonNode> lines = audited.newLines();
 
@@ -182,11 +182,11 @@ class AuditedCallsTest {
 
     @Test
     void deniedHttpRequestsNameTheirPrincipalInterfaceAndRoute() throws IOException {
-        http.response("PUT", "/v1/kv/a?flags=1", "nobody", "x");
-        http.response("GET", "/spring/app/default", "nobody", "");
-        http.response("GET", "/eureka/apps", "nobody", "");
-        http.response("POST", "/v3/kv/put", "nobody", "{\"key\":\"YQ==\"}");
-        http.response("GET", "/metrics", "nobody", "");
+        http.send("PUT", "/v1/kv/a?flags=1", "nobody", "x");
+        http.send("GET", "/spring/app/default", "nobody", "");
+        http.send("GET", "/eureka/apps", "nobody", "");
+        http.send("POST", "/v3/kv/put", "nobody", "{\"key\":\"YQ==\"}");
+        http.send("GET", "/metrics", "nobody", "");
 
         assertThat(fields(audited.newLines(), "event", "principal", "interface", "method", "route")
                         .distinct())
@@ -200,12 +200,12 @@ class AuditedCallsTest {
 
     @Test
     void instancesRecordTheInterfaceThatRegisteredThem() throws IOException {
-        http.response(
+        http.send(
                 "PUT",
                 "/v1/agent/service/register",
                 "writer",
                 "{\"Name\":\"shop\",\"ID\":\"one\",\"Address\":\"10.0.0.1\",\"Port\":80}");
-        http.response(
+        http.send(
                 "POST",
                 "/eureka/apps/shop",
                 "writer",

@@ -62,7 +62,7 @@ final class GeneratedRequests {
             "cluster.v3.Cluster",
             "endpoint.v3.ClusterLoadAssignment");
 
-    private final OtherTenantData canaries;
+    private final OtherTenantData otherTenant;
 
     /**
      * How the fields of a request are filled before one of them is varied.
@@ -72,8 +72,8 @@ final class GeneratedRequests {
      */
     private record Fill(String word, boolean complete) {}
 
-    GeneratedRequests(OtherTenantData canaries) {
-        this.canaries = canaries;
+    GeneratedRequests(OtherTenantData otherTenant) {
+        this.otherTenant = otherTenant;
     }
 
     /** The empty request, and requests that name each tenant's data in each namespace. */
@@ -148,8 +148,8 @@ final class GeneratedRequests {
                         .toList();
             case LONG ->
                 name.contains("lease") || name.equals("ID")
-                        ? canaries.leaseIds()
-                        : name.equals("token") ? canaries.lockTokens().subList(0, 1) : List.of(1L);
+                        ? otherTenant.leaseIds()
+                        : name.equals("token") ? otherTenant.lockTokens().subList(0, 1) : List.of(1L);
             case INT -> List.of(1);
             case BOOLEAN -> List.of(true);
             case ENUM -> field.getEnumType().getValues();

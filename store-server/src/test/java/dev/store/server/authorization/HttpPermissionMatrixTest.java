@@ -31,7 +31,7 @@ class HttpPermissionMatrixTest extends OneNode {
             callers.grantAndRevoke();
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
-                passed.add(RawHttp.isAllowed(http.response("GET", path, caller, "")));
+                passed.add(RawHttp.isAllowed(http.send("GET", path, caller, "")));
             }
             wrong.add(table.compare(path, passed));
         }
@@ -58,7 +58,7 @@ class HttpPermissionMatrixTest extends OneNode {
                 "/v3/../metrics",
                 "/metrics?x=/health",
                 "http://other/metrics")) {
-            assertThat(http.response("GET", path, CallerKinds.ANONYMOUS, ""))
+            assertThat(http.send("GET", path, CallerKinds.ANONYMOUS, ""))
                     .as(path)
                     .doesNotContain(" 200 ", "etcd_server");
         }
@@ -71,7 +71,7 @@ class HttpPermissionMatrixTest extends OneNode {
                 "/V3/KV/range",
                 "/v3/auth/../kv/range",
                 "/v3beta/kv/range")) {
-            assertThat(http.response("POST", path, CallerKinds.ANONYMOUS, range))
+            assertThat(http.send("POST", path, CallerKinds.ANONYMOUS, range))
                     .as(path)
                     .doesNotContain(" 200 ");
         }
@@ -80,7 +80,7 @@ class HttpPermissionMatrixTest extends OneNode {
     /** The routes that the port itself lists in its 404 response. */
     private List<String> paths() throws IOException {
         Matcher expected = Pattern.compile("expected: one of ([^)]*)\\)")
-                .matcher(http.response("GET", "/none-such", CallerKinds.ANONYMOUS, ""));
+                .matcher(http.send("GET", "/none-such", CallerKinds.ANONYMOUS, ""));
         assertThat(expected.find()).isTrue();
         return List.of(expected.group(1).split(", "));
     }

@@ -135,13 +135,13 @@ class NoLeaksTest extends OneNode {
         assertThat(replacedBy(root, "10.0.0.3")).isEqualTo("10.0.0.2");
     }
 
-    private static String replacedBy(Channel who, String address) {
+    private static String replacedBy(Channel channel, String address) {
         Instance.Builder instance = Instance.newBuilder()
                 .setService("moving")
                 .setNode("h")
                 .setId("1")
                 .setAddress(address);
-        return DiscoveryGrpc.newBlockingStub(who)
+        return DiscoveryGrpc.newBlockingStub(channel)
                 .register(RegisterRequest.newBuilder().setInstance(instance).build())
                 .getReplacedAddress();
     }

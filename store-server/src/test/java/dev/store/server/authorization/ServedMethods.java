@@ -44,7 +44,7 @@ final class ServedMethods {
 
     private List<MethodDescriptor<DynamicMessage, DynamicMessage>> all() throws Exception {
         List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods = new ArrayList<>();
-        for (var service : ask(ServerReflectionRequest.newBuilder().setListServices("*"))
+        for (var service : send(ServerReflectionRequest.newBuilder().setListServices("*"))
                 .getListServicesResponse()
                 .getServiceList()) {
             for (Descriptors.MethodDescriptor method :
@@ -57,7 +57,7 @@ final class ServedMethods {
 
     private Descriptors.ServiceDescriptor described(String service) throws Exception {
         Map<String, FileDescriptorProto> found = new HashMap<>();
-        for (ByteString file : ask(ServerReflectionRequest.newBuilder().setFileContainingSymbol(service))
+        for (ByteString file : send(ServerReflectionRequest.newBuilder().setFileContainingSymbol(service))
                 .getFileDescriptorResponse()
                 .getFileDescriptorProtoList()) {
             FileDescriptorProto proto = parsed(file);
@@ -110,7 +110,7 @@ final class ServedMethods {
                 : MethodDescriptor.MethodType.UNARY;
     }
 
-    private ServerReflectionResponse ask(ServerReflectionRequest.Builder request) {
+    private ServerReflectionResponse send(ServerReflectionRequest.Builder request) {
         CompletableFuture<ServerReflectionResponse> reply = new CompletableFuture<>();
         StreamObserver<ServerReflectionRequest> stream = ServerReflectionGrpc.newStub(channel)
                 .serverReflectionInfo(new StreamObserver<>() {

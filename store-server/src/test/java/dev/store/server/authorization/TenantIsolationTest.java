@@ -46,7 +46,7 @@ class TenantIsolationTest {
 
     private static TestCluster cluster;
     private static TestAccessControl permissions;
-    private static OtherTenantData canaries;
+    private static OtherTenantData otherTenant;
     private static GeneratedRequests generated;
     private static List<MethodDescriptor<DynamicMessage, DynamicMessage>> methods;
     private static int dnsPort;
@@ -68,9 +68,9 @@ class TenantIsolationTest {
                         all(AccessKind.ACCESS_KIND_CONFIGURATION, "store.traffic/own"))
                 .token(NARROW, NARROW)
                 .token("reader", "reader");
-        canaries = new OtherTenantData(permissions, cluster.node(0));
-        canaries.createOwnData();
-        generated = new GeneratedRequests(canaries);
+        otherTenant = new OtherTenantData(permissions, cluster.node(0));
+        otherTenant.createOwnData();
+        generated = new GeneratedRequests(otherTenant);
         methods = ServedMethods.of(permissions.as("root"));
     }
 
@@ -132,7 +132,7 @@ class TenantIsolationTest {
                     "GET /spring/theirs/default",
                     "GET /sd/prometheus",
                     "dns theirs.service.store.");
-            canaries.update();
+            otherTenant.update();
 
             for (String route : routes) {
                 TestCluster.await("the marker in a response of " + route, () -> probes.stream()
@@ -161,22 +161,22 @@ class TenantIsolationTest {
     private static void assertIsolated(String token, Function<Descriptor, Set<Message>> requests) throws Exception {
         permissions.user("anonymous");
         try (ResponseCollector probes = new ResponseCollector()) {
-            Map<String, String> before = canaries.state();
-            long leaseMs = canaries.remainingLeaseMs();
+            Map<String, String> before = otherTenant.state();
+            long leaseMs = otherTenant.remainingLeaseMs();
             long start = System.nanoTime();
             callEverything(probes, token, requests);
             long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
 
-            Map<String, String> after = canaries.state();
+            Map<String, String> after = otherTenant.state();
             assertThat(after.entrySet().stream()
                             .filter(row -> !before.entrySet().contains(row)))
                     .as("new and changed rows")
                     .isEmpty();
             assertThat(after).hasSameSizeAs(before);
-            assertThat(canaries.remainingLeaseMs())
+            assertThat(otherTenant.remainingLeaseMs())
                     .as("no lease was renewed")
-                    .isLessThanOrEqualTo(leaseMs - canaries.leaseIds().size() * (elapsedMs - ROUNDING_MS));
-            canaries.update();
+                    .isLessThanOrEqualTo(leaseMs - otherTenant.leaseIds().size() * (elapsedMs - ROUNDING_MS));
+            otherTenant.update();
             awaitDelivery();
 
             assertThat(onePerPath(marked(probes)))
@@ -194,7 +194,7 @@ class TenantIsolationTest {
         for (var method : methods) {
             requests.apply(ServedMethods.request(method)).forEach(request -> probes.call(channel, method, request));
         }
-        new HttpProbes(probes, generated, cluster.node(0).clientEndpoint(), token).everyRoute(canaries.session());
+        new HttpProbes(probes, generated, cluster.node(0).clientEndpoint(), token).everyRoute(otherTenant.session());
         if (!token.isEmpty()) {
             permissions.user("anonymous", token);
         }

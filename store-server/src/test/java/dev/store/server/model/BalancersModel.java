@@ -32,13 +32,13 @@ final class BalancersModel implements Model {
     private static final int SERVICES = 10;
 
     @Override
-    public void play(ModelEnvironment world, long seed) throws IOException {
+    public void play(ModelEnvironment environment, long seed) throws IOException {
         Random random = new Random(seed);
         for (int i = 0; i < SERVICES; i++) {
-            world.perhapsRestart(random, 2 * SERVICES);
-            choose(world, "choice" + seed + "-" + i, random, i == 0);
+            environment.perhapsRestart(random, 2 * SERVICES);
+            choose(environment, "choice" + seed + "-" + i, random, i == 0);
         }
-        ServicesClient services = world.steady().services();
+        ServicesClient services = environment.steady().services();
         String service = "shares" + seed;
         for (int i = 0; i < 3; i++) {
             services.register(Registration.of(service, "h", "" + i)
@@ -51,9 +51,9 @@ final class BalancersModel implements Model {
         avoidUnresponsiveInstance(services, service, random);
     }
 
-    private static void choose(ModelEnvironment world, String service, Random random, boolean alsoAlone)
+    private static void choose(ModelEnvironment environment, String service, Random random, boolean alsoAlone)
             throws IOException {
-        ServicesClient services = world.steady().services();
+        ServicesClient services = environment.steady().services();
         String version = alsoAlone || random.nextInt(3) == 0 ? "1" : "";
         boolean nearFirst = random.nextInt(4) > 0;
         int nearAtLeast = random.nextInt(3);
@@ -79,7 +79,7 @@ final class BalancersModel implements Model {
         }
         Model.expect(named.equals(called), "a member resolves %s of %s instead of %s", named, service, called);
         BalancerOptions near = BalancerOptions.of(Balancing.ROUND_ROBIN).inZone("z1", "r1");
-        Path directory = world.directory("last-known");
+        Path directory = environment.directory("last-known");
         try (ServiceBalancer balancer = services.lastKnown(directory).balancer(service, near)) {
             Set<String> picked = picked(balancer);
             Model.expect(picked.equals(called), "a balancer calls %s of %s instead of %s", picked, service, called);
@@ -88,7 +88,7 @@ final class BalancersModel implements Model {
             }
         }
         if (alsoAlone) {
-            try (StoreClient alone = world.cutOff();
+            try (StoreClient alone = environment.cutOff();
                     ServiceBalancer balancer =
                             alone.services().lastKnown(directory).balancer(service, near)) {
                 Set<String> picked = picked(balancer);
@@ -130,10 +130,10 @@ final class BalancersModel implements Model {
                 .join();
         model.put(id, member);
         for (int report = random.nextInt(3); report > 0; report--) {
-            boolean well = random.nextInt(3) > 0;
-            services.report(service, "h", id, "ready", well ? Health.PASSING : Health.CRITICAL, "")
+            boolean healthy = random.nextInt(3) > 0;
+            services.report(service, "h", id, "ready", healthy ? Health.PASSING : Health.CRITICAL, "")
                     .join();
-            member = member.reports(well);
+            member = member.reports(healthy);
             model.put(id, member);
         }
     }

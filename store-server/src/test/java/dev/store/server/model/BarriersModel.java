@@ -18,12 +18,12 @@ final class BarriersModel implements Model {
     private static final int ROUNDS = 25;
 
     @Override
-    public void play(ModelEnvironment world, long seed) {
+    public void play(ModelEnvironment environment, long seed) {
         Random random = new Random(seed);
         List<LockClient> clients =
-                List.of(world.steady().locks(), world.shaken().locks());
+                List.of(environment.steady().locks(), environment.shaken().locks());
         for (int round = 0; round < ROUNDS; round++) {
-            world.perhapsRestart(random, 2 * ROUNDS);
+            environment.perhapsRestart(random, 2 * ROUNDS);
             meet(clients, "barrier" + seed + "-" + round, random);
         }
         countDown(clients, "latch" + seed, random);

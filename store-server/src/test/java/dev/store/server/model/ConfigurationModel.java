@@ -36,7 +36,7 @@ final class ConfigurationModel implements Model {
     private static final class Subscriber {
         private final String instance;
         private final Map<String, EntryModel> models;
-        private final Map<String, List<Long>> told = new ConcurrentHashMap<>();
+        private final Map<String, List<Long>> received = new ConcurrentHashMap<>();
         private final Map<String, ConfigVersion> seen = new ConcurrentHashMap<>();
         private final Random failures;
 
@@ -47,7 +47,7 @@ final class ConfigurationModel implements Model {
         }
 
         void onChange(ConfigChange change) {
-            told.computeIfAbsent(change.name().name(), name -> new CopyOnWriteArrayList<>())
+            received.computeIfAbsent(change.name().name(), name -> new CopyOnWriteArrayList<>())
                     .add(change.version().number());
             seen.put(change.name().name(), change.version());
             if (failures.nextInt(10) == 0) {
@@ -71,7 +71,7 @@ final class ConfigurationModel implements Model {
          */
         void check() {
             models.forEach((name, model) -> {
-                List<Long> numbers = told.getOrDefault(name, List.of());
+                List<Long> numbers = received.getOrDefault(name, List.of());
                 List<Long> meant = model.targetVersions(instance);
                 int at = 0;
                 for (long number : numbers) {
@@ -97,7 +97,7 @@ final class ConfigurationModel implements Model {
     }
 
     @Override
-    public void play(ModelEnvironment world, long seed) {
+    public void play(ModelEnvironment environment, long seed) {
         String group = "configuration" + seed;
         Random random = new Random(seed);
         Map<String, EntryModel> models = new TreeMap<>();
@@ -108,7 +108,7 @@ final class ConfigurationModel implements Model {
         List<Subscriber> followers = INSTANCES.stream()
                 .map(instance -> new Subscriber(instance, models, seed))
                 .toList();
-        StoreClient application = world.shaken();
+        StoreClient application = environment.shaken();
         List<ConfigSubscriber> open = new ArrayList<>();
         try {
             for (Subscriber follower : followers) {
@@ -122,12 +122,12 @@ final class ConfigurationModel implements Model {
             open.forEach(subscriber -> subscriber.begun().join());
             for (int i = 0; i < STEPS; i++) {
                 if (random.nextInt(30) == 0) {
-                    world.drop();
+                    environment.drop();
                 }
-                world.perhapsRestart(random, STEPS);
+                environment.perhapsRestart(random, STEPS);
                 String name = names.get(random.nextInt(names.size()));
                 EntryModel model = Objects.requireNonNull(models.get(name));
-                ConfigClient operator = world.steady().config();
+                ConfigClient operator = environment.steady().config();
                 step(operator, group + "/" + name, model, random);
                 read(operator, group + "/" + name, model, random);
             }

@@ -105,13 +105,13 @@ final class LocksModel implements Model {
     }
 
     @Override
-    public void play(ModelEnvironment world, long seed) {
+    public void play(ModelEnvironment environment, long seed) {
         String name = "lock" + seed;
         Held held = new Held();
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (int thread = 0; thread < THREADS; thread++) {
             Random random = new Random(seed * THREADS + thread);
-            LockClient mine = (thread % 2 == 0 ? world.steady() : world.shaken()).locks();
+            LockClient mine = (thread % 2 == 0 ? environment.steady() : environment.shaken()).locks();
             String owner = "owner" + thread;
             all.add(Model.inBackground(() -> {
                 for (int step = 0; step < STEPS; step++) {
@@ -119,11 +119,11 @@ final class LocksModel implements Model {
                 }
             }));
         }
-        all.add(Model.inBackground(() -> closeWhileWaiting(world, name, new Random(seed))));
-        world.injectFaultsUntil(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)), new Random(seed));
+        all.add(Model.inBackground(() -> closeWhileWaiting(environment, name, new Random(seed))));
+        environment.injectFaultsUntil(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)), new Random(seed));
         Model.expect(held.broken.isEmpty(), "%s", held.broken);
-        awaitEmpty(world, name);
-        giveUpAtTheGrant(world, "own" + seed + "-", new Random(seed));
+        awaitEmpty(environment, name);
+        giveUpAtTheGrant(environment, "own" + seed + "-", new Random(seed));
     }
 
     private void use(LockClient mine, String name, String owner, Held held, Random random) {
@@ -135,7 +135,7 @@ final class LocksModel implements Model {
                         got(Model.maybeCancel(mine.tryLock(spec), random), held)
                                 .flatMap(found -> found)
                                 .orElse(null);
-                    case 1 -> askedTwice(mine, spec.owner(owner), held, random);
+                    case 1 -> lockTwice(mine, spec.owner(owner), held, random);
                     default ->
                         got(Model.maybeCancel(mine.lock(spec), random), held).orElse(null);
                 };
@@ -160,9 +160,9 @@ final class LocksModel implements Model {
     }
 
     /** Closes clients while they wait or just after a grant. Their leases must release everything. */
-    private void closeWhileWaiting(ModelEnvironment world, String name, Random random) {
+    private void closeWhileWaiting(ModelEnvironment environment, String name, Random random) {
         for (int i = 0; i < 3; i++) {
-            try (StoreClient process = world.another()) {
+            try (StoreClient process = environment.another()) {
                 LockSpec spec = kinds.iterator().next().of(name).ttl(Duration.ofSeconds(2));
                 var unused = process.locks().lock(spec);
                 Model.pause(random, 100);
@@ -171,7 +171,7 @@ final class LocksModel implements Model {
     }
 
     /** Checks that a try-lock by the same owner does not displace a waiting call. */
-    private static @Nullable HeldLock askedTwice(LockClient mine, LockSpec spec, Held held, Random random) {
+    private static @Nullable HeldLock lockTwice(LockClient mine, LockSpec spec, Held held, Random random) {
         // Long enough to be granted even on a busy machine.
         CompletableFuture<HeldLock> waits = mine.lock(spec.atMost(Duration.ofSeconds(10)));
         Model.pause(random, 10);
@@ -203,8 +203,8 @@ final class LocksModel implements Model {
     }
 
     /** Cancels a request just as it is granted. The lock is uncontended, so the time of the grant is predictable. */
-    private void giveUpAtTheGrant(ModelEnvironment world, String names, Random random) {
-        LockClient mine = world.steady().locks();
+    private void giveUpAtTheGrant(ModelEnvironment environment, String names, Random random) {
+        LockClient mine = environment.steady().locks();
         Kind kind = kinds.iterator().next();
         long grantNanos = 5_000_000;
         for (int step = 0; step < 10 * NAMES; step++) {
@@ -220,12 +220,12 @@ final class LocksModel implements Model {
             }
         }
         for (int name = 0; name < NAMES; name++) {
-            awaitEmpty(world, names + name);
+            awaitEmpty(environment, names + name);
         }
     }
 
-    private static void awaitEmpty(ModelEnvironment world, String name) {
-        LockClient locks = world.steady().locks();
+    private static void awaitEmpty(ModelEnvironment environment, String name) {
+        LockClient locks = environment.steady().locks();
         try {
             TestCluster.await("no holder or waiter of " + name, () -> {
                 LockState state = locks.describe(name).join();

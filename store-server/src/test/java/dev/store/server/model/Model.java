@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 interface Model {
     /** Runs the workload for one seed. An {@link AssertionError} names the violated guarantee. */
-    void play(ModelEnvironment world, long seed) throws Exception;
+    void play(ModelEnvironment environment, long seed) throws Exception;
 
     /** Fails unless a guarantee holds. */
     @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
@@ -26,20 +26,20 @@ interface Model {
     }
 
     /** Abandons a wait at random, in one of several ways, possibly just as it completes. */
-    static <T> CompletableFuture<T> maybeCancel(CompletableFuture<T> asked, Random random) {
+    static <T> CompletableFuture<T> maybeCancel(CompletableFuture<T> request, Random random) {
         switch (random.nextInt(4)) {
             case 0 -> {
                 pause(random, 30);
-                asked.cancel(true);
+                request.cancel(true);
             }
             case 1 -> {
-                return asked.orTimeout(1 + random.nextInt(30), TimeUnit.MILLISECONDS);
+                return request.orTimeout(1 + random.nextInt(30), TimeUnit.MILLISECONDS);
             }
             default -> {
                 // Let it wait until its own timeout.
             }
         }
-        return asked;
+        return request;
     }
 
     /** Runs a task on a new thread. */

@@ -18,21 +18,21 @@ class ModelsTest {
     @TempDir
     static Path directory;
 
-    private static ModelEnvironment world;
+    private static ModelEnvironment environment;
 
     @BeforeAll
     static void start() throws IOException {
-        world = new ModelEnvironment(directory, false);
+        environment = new ModelEnvironment(directory, false);
     }
 
     @AfterAll
     static void stop() {
-        world.close();
+        environment.close();
     }
 
     @ParameterizedTest
     @EnumSource(ModelKind.class)
     void aFeatureMatchesItsModel(ModelKind kind) throws Exception {
-        kind.model().play(world, Seeds.orElse(1));
+        kind.model().play(environment, Seeds.orElse(1));
     }
 }

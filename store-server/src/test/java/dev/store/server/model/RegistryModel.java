@@ -28,7 +28,7 @@ final class RegistryModel implements Model {
 
     /** An application, with the instance state that the cluster has acknowledged to it. */
     private static final class Application implements AutoCloseable {
-        private final ModelEnvironment world;
+        private final ModelEnvironment environment;
         private final String service;
         private final String id;
         private final Random random;
@@ -39,12 +39,12 @@ final class RegistryModel implements Model {
         private boolean draining;
         private Health health = Health.CRITICAL;
 
-        Application(ModelEnvironment world, String service, int number, long seed) {
-            this.world = world;
+        Application(ModelEnvironment environment, String service, int number, long seed) {
+            this.environment = environment;
             this.service = service;
             this.id = "" + number;
             this.random = new Random(seed * APPLICATIONS + number);
-            this.client = world.another();
+            this.client = environment.another();
         }
 
         private ServicesClient services() {
@@ -122,12 +122,12 @@ final class RegistryModel implements Model {
         /** Replaces the application's process with a new one, before the old one shuts down or crashes. */
         private void restart(RegisteredInstance old) {
             StoreClient before = client;
-            client = world.another();
+            client = environment.another();
             // Otherwise the old process might register again if the instance is dropped just now.
             old.letGo();
             health = Health.CRITICAL;
             register();
-            ServiceInstance now = find(all(world, service));
+            ServiceInstance now = find(all(environment, service));
             Model.expect(
                     now == null || now.port("http") != port || now.health() == Health.CRITICAL,
                     "%s, of a new process that has reported nothing, is %s",
@@ -171,20 +171,20 @@ final class RegistryModel implements Model {
     }
 
     @Override
-    public void play(ModelEnvironment world, long seed) {
+    public void play(ModelEnvironment environment, long seed) {
         String service = "registry" + seed;
         List<Application> applications = IntStream.range(0, APPLICATIONS)
-                .mapToObj(number -> new Application(world, service, number, seed))
+                .mapToObj(number -> new Application(environment, service, number, seed))
                 .toList();
-        runWhileDroppingInstances(world, service, applications, new Random(seed));
+        runWhileDroppingInstances(environment, service, applications, new Random(seed));
         for (Application application : applications) {
-            TestCluster.await(application + "", () -> application.isAsSaid(all(world, service)));
+            TestCluster.await(application + "", () -> application.isAsSaid(all(environment, service)));
         }
         applications.forEach(Application::close);
     }
 
-    private static List<ServiceInstance> all(ModelEnvironment world, String service) {
-        return world.steady()
+    private static List<ServiceInstance> all(ModelEnvironment environment, String service) {
+        return environment.steady()
                 .services()
                 .resolve(ServiceQuery.of(service).every().linearizable())
                 .join()
@@ -192,7 +192,7 @@ final class RegistryModel implements Model {
     }
 
     private static void runWhileDroppingInstances(
-            ModelEnvironment world, String service, List<Application> applications, Random random) {
+            ModelEnvironment environment, String service, List<Application> applications, Random random) {
         CompletableFuture<Void> done = CompletableFuture.allOf(applications.stream()
                 .map(application -> Model.inBackground(() -> {
                     for (int step = 0; step < STEPS; step++) {
@@ -202,8 +202,8 @@ final class RegistryModel implements Model {
                 .toArray(CompletableFuture<?>[]::new));
         while (!done.isDone()) {
             Model.pause(random, 40);
-            world.perhapsRestart(random, 200);
-            world.steady()
+            environment.perhapsRestart(random, 200);
+            environment.steady()
                     .services()
                     .deregister(service, "h", "" + random.nextInt(APPLICATIONS))
                     .join();

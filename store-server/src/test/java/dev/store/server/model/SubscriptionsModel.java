@@ -48,19 +48,19 @@ final class SubscriptionsModel implements Model {
 
     private final Map<String, String> versions = new ConcurrentSkipListMap<>();
     private volatile Map<String, Integer> members = Map.of();
-    private volatile String told = "";
+    private volatile String received = "";
 
     @Override
-    public void play(ModelEnvironment world, long seed) throws IOException {
+    public void play(ModelEnvironment environment, long seed) throws IOException {
         Random random = new Random(seed);
         Random failures = new Random(seed + 1);
         String name = "subscriptions" + seed;
-        Path files = world.directory("cached");
-        StoreClient application = world.shaken();
+        Path files = environment.directory("cached");
+        StoreClient application = environment.shaken();
         try (Watch keys = application
                         .watch()
                         .prefix(name)
-                        .from(world.steady().lastRevision() + 1)
+                        .from(environment.steady().lastRevision() + 1)
                         .start(news -> news.events().stream()
                                 .map(WatchEvent::entry)
                                 .forEach(entry -> events.add(entry.utf8())));
@@ -72,7 +72,7 @@ final class SubscriptionsModel implements Model {
                         .locks()
                         .observe(
                                 name,
-                                holder -> told = holder.map(Holder::value)
+                                holder -> received = holder.map(Holder::value)
                                         .map(Bytes::utf8)
                                         .orElse(""));
                 ConfigSubscriber configuration = application
@@ -92,20 +92,20 @@ final class SubscriptionsModel implements Model {
             configuration.begun().join();
             for (int step = 0; step < STEPS; step++) {
                 if (random.nextInt(10) == 0) {
-                    world.drop();
+                    environment.drop();
                 }
                 if (step == STEPS / 2) {
-                    world.restart();
+                    environment.restart();
                 }
-                change(world.steady(), name, step, random);
+                change(environment.steady(), name, step, random);
             }
             TestCluster.await("all of " + puts + ", received " + events, () -> events.size() >= puts.size());
             Model.expect(events.equals(puts), "%s were put, but %s were received", puts, events);
             TestCluster.await("instances " + instances, () -> members.equals(instances));
-            TestCluster.await("leader " + leader, () -> told.equals(leader));
+            TestCluster.await("leader " + leader, () -> received.equals(leader));
             TestCluster.await("entries " + entries, () -> versions.equals(entries));
         }
-        startAgain(world, name, files, random);
+        startAgain(environment, name, files, random);
     }
 
     private static void failAtTimes(Random failures) {
@@ -169,25 +169,25 @@ final class SubscriptionsModel implements Model {
      * Checks that an application that missed a deletion updates its cache files, and can then start from them without a
      * member.
      */
-    private void startAgain(ModelEnvironment world, String name, Path files, Random random) {
+    private void startAgain(ModelEnvironment environment, String name, Path files, Random random) {
         if (!entries.isEmpty()) {
             String gone = List.copyOf(entries.keySet()).get(random.nextInt(entries.size()));
-            world.steady().config().delete(name + "/" + gone).join();
+            environment.steady().config().delete(name + "/" + gone).join();
             entries.remove(gone);
         }
         Map<String, String> seen = new ConcurrentSkipListMap<>();
-        try (ConfigSubscriber present = follow(world.shaken(), name, files, seen)) {
+        try (ConfigSubscriber present = follow(environment.shaken(), name, files, seen)) {
             present.begun().join();
             TestCluster.await("entries " + entries, () -> seen.equals(entries));
         }
         // The files are written after the listener is called, so they may lag for a moment.
-        TestCluster.await("entries " + entries + " without a member", () -> knownAlone(world, name, files)
+        TestCluster.await("entries " + entries + " without a member", () -> knownAlone(environment, name, files)
                 .equals(entries));
     }
 
-    private static Map<String, String> knownAlone(ModelEnvironment world, String name, Path files) {
+    private static Map<String, String> knownAlone(ModelEnvironment environment, String name, Path files) {
         Map<String, String> seen = new ConcurrentSkipListMap<>();
-        try (StoreClient alone = world.cutOff();
+        try (StoreClient alone = environment.cutOff();
                 ConfigSubscriber absent = follow(alone, name, files, seen)) {
             absent.begun().join();
         }

@@ -21,7 +21,7 @@ public final class PingModule implements ServerModule {
             .build();
 
     @Override
-    public void open(ServerContext core, Ports ports) {
+    public void open(ServerContext context, Ports ports) {
         ServiceDescriptor ping =
                 ServiceDescriptor.newBuilder("ping.Ping").addMethod(PING).build();
         ports.grpc()

@@ -20,24 +20,24 @@ public final class RawHttp {
     }
 
     /** Whether a response is anything other than a denial. */
-    public static boolean isAllowed(String response) {
-        return !response.contains(" 401 ")
-                && !response.contains(" 403 ")
-                && !response.contains("permission denied")
-                && !response.contains("user name is empty");
+    public static boolean isAllowed(String send) {
+        return !send.contains(" 401 ")
+                && !send.contains(" 403 ")
+                && !send.contains("permission denied")
+                && !send.contains("user name is empty");
     }
 
     /** Sends a request, and returns the status line and the beginning of the response. */
-    public String response(String verb, String path, String caller, String body) throws IOException {
+    public String send(String verb, String path, String caller, String body) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), node.server().clientPort())) {
             socket.setSoTimeout(TIMEOUT_MS);
             byte[] content = body.getBytes(StandardCharsets.UTF_8);
-            String proof = caller.equals(CallerKinds.ANONYMOUS)
+            String authorization = caller.equals(CallerKinds.ANONYMOUS)
                     ? ""
                     : "Authorization: Bearer " + TestAccessControl.secret(caller) + "\r\n";
             OutputStream out = socket.getOutputStream();
-            out.write((verb + " " + path + " HTTP/1.1\r\nHost: store\r\n" + proof + "Content-Length: " + content.length
+            out.write((verb + " " + path + " HTTP/1.1\r\nHost: store\r\n" + authorization + "Content-Length: " + content.length
                             + "\r\nConnection: close\r\n\r\n")
                     .getBytes(StandardCharsets.UTF_8));
             out.write(content);
@@ -47,18 +47,18 @@ public final class RawHttp {
     }
 
     private static String read(BufferedReader in) throws IOException {
-        StringBuilder response = new StringBuilder();
+        StringBuilder send = new StringBuilder();
         String line = in.readLine();
         boolean body = true;
         while (line != null && !line.isEmpty()) {
             body &= !line.equalsIgnoreCase("content-length: 0");
-            response.append(line).append('\n');
+            send.append(line).append('\n');
             line = in.readLine();
         }
         // A streaming response never completes, so read only its beginning.
         char[] begin = new char[4_096];
         int length = body ? in.read(begin) : 0;
-        response.append(begin, 0, Math.max(0, length));
-        return response.toString();
+        send.append(begin, 0, Math.max(0, length));
+        return send.toString();
     }
 }

@@ -25,9 +25,9 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     public static TcpProxy to(int target) throws IOException {
-        TcpProxy forwarder = new TcpProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
-        run("accept", forwarder::accept);
-        return forwarder;
+        TcpProxy proxy = new TcpProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
+        run("accept", proxy::accept);
+        return proxy;
     }
 
     int port() {

@@ -95,9 +95,9 @@ public final class TestAccessControl {
 
     /** A channel to the node that authenticates with this token. */
     public Channel as(String token) {
-        Metadata proof = new Metadata();
-        proof.put(Authorizer.AUTHORIZATION, "Bearer " + secret(token));
-        return ClientInterceptors.intercept(node.channel(), MetadataUtils.newAttachHeadersInterceptor(proof));
+        Metadata headers = new Metadata();
+        headers.put(Authorizer.AUTHORIZATION, "Bearer " + secret(token));
+        return ClientInterceptors.intercept(node.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** The secret of a token. */

@@ -81,9 +81,9 @@ public final class TestCluster implements AutoCloseable {
         try {
             for (int i = 1; i <= size; i++) {
                 int listen = freePort();
-                TcpProxy forwarder = TcpProxy.to(listen);
-                cluster.forwarders.add(forwarder);
-                Node node = new Node("n" + i, forwarder.port(), freePort());
+                TcpProxy proxy = TcpProxy.to(listen);
+                cluster.forwarders.add(proxy);
+                Node node = new Node("n" + i, proxy.port(), freePort());
                 node.raftListenPort = listen;
                 cluster.nodes.add(node);
             }

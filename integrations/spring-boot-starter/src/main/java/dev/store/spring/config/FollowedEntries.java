@@ -59,8 +59,8 @@ public final class FollowedEntries implements AutoCloseable {
     }
 
     /** Sets the listener for future changes. It must not block. */
-    void onChange(Runnable told) {
-        listener = told;
+    void onChange(Runnable callback) {
+        listener = callback;
     }
 
     /**

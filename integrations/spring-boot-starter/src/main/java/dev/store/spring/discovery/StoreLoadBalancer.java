@@ -116,11 +116,11 @@ final class StoreLoadBalancer
     public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
         Response<ServiceInstance> response = call.getLoadBalancerResponse();
         if (response != null && response.hasServer() && response.getServer() instanceof Chosen chosen) {
-            boolean answered = call.status() == CompletionContext.Status.SUCCESS
+            boolean responded = call.status() == CompletionContext.Status.SUCCESS
                     && !(call.getClientResponse() instanceof ResponseData data
                             && data.getHttpStatus() != null
                             && data.getHttpStatus().is5xxServerError());
-            chosen.end(answered);
+            chosen.end(responded);
         }
     }
 }

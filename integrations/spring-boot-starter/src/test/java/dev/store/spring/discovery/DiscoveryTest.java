@@ -80,7 +80,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aCallWhoseOutcomeIsNeverReportedFreesItsPlaceAfterTheTimeout() {
+    void aCallWhoseOutcomeIsNeverReportedFreesItsSlotAfterTheTimeout() {
         application.withPropertyValues("store.discovery.call-timeout=50ms").run(context -> {
             Mono<Boolean> chosen = Mono.from(context.getBean(LoadBalancerClientFactory.class)
                             .getInstance("orders")

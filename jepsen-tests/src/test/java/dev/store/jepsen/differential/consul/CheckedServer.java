@@ -35,7 +35,7 @@ final class CheckedServer implements AutoCloseable {
         https.setHttpsConfigurator(new HttpsConfigurator(selfSigned(directory.resolve("checked.p12"))));
         http = HttpServer.create(loopback, 0);
         for (HttpServer server : List.of(http, https)) {
-            server.createContext("/", this::response);
+            server.createContext("/", this::respond);
             server.start();
         }
     }
@@ -48,7 +48,7 @@ final class CheckedServer implements AutoCloseable {
         return "127.0.0.1:" + https.getAddress().getPort();
     }
 
-    private void response(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             String[] parts = exchange.getRequestURI().getPath().split("/", 4);
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);

@@ -31,7 +31,7 @@ record DnsClient(int port) {
         TCP
     }
 
-    Message ask(String name, int type, Transport transport) {
+    Message query(String name, int type, Transport transport) {
         try {
             Message query = Message.newQuery(Record.newRecord(Name.fromString(name, Name.root), type, DClass.IN));
             if (transport == Transport.UDP) {

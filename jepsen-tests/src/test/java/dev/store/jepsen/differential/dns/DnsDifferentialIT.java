@@ -153,8 +153,8 @@ class DnsDifferentialIT {
 
         comparison.same(
                 "the number of SRV records",
-                responses(real.ask("twice.service.consul", Type.SRV, Transport.UDP)),
-                responses(store.ask("twice.service.consul", Type.SRV, Transport.UDP)));
+                answerCount(real.query("twice.service.consul", Type.SRV, Transport.UDP)),
+                answerCount(store.query("twice.service.consul", Type.SRV, Transport.UDP)));
     }
 
     @Test
@@ -163,7 +163,7 @@ class DnsDifferentialIT {
         same("127.0.0.1.node.consul", Type.A);
         same("1.0.0.127.in-addr.arpa", Type.PTR);
         Function<DnsClient, String> withoutPort = server -> DnsClient.print(
-                        DnsClient.withoutExtras(server.ask("consul.service.consul", Type.SRV, Transport.UDP)))
+                        DnsClient.withoutExtras(server.query("consul.service.consul", Type.SRV, Transport.UDP)))
                 .replaceFirst("(srv \\d+ \\d+) \\d+", "$1 PORT");
         comparison.same("SRV of the servers", withoutPort.apply(real), withoutPort.apply(store));
     }
@@ -195,11 +195,11 @@ class DnsDifferentialIT {
         comparison.differs(
                 "dns-udp-answers",
                 "records without EDNS",
-                responses(real.ask("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)),
-                responses(store.ask("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)));
+                answerCount(real.query("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)),
+                answerCount(store.query("large.service.consul", Type.A, Transport.UDP_WITHOUT_EDNS)));
     }
 
-    private static int responses(Message response) {
+    private static int answerCount(Message response) {
         return response.getSection(Section.ANSWER).size();
     }
 
@@ -256,14 +256,14 @@ class DnsDifferentialIT {
         Await.until(
                 Await.TIMEOUT,
                 "the lookup",
-                () -> responses(store.ask("outside.service.consul", Type.A, Transport.UDP)) > 1);
+                () -> answerCount(store.query("outside.service.consul", Type.A, Transport.UDP)) > 1);
         differs("dns-outside-names", "outside.service.consul", Type.A);
     }
 
     /** Reverse names and the parents of dotted names come from an index that may be a second old. */
     private static void awaitIndex(String name, int type) {
         Await.until(
-                Await.TIMEOUT, name, () -> store.ask(name, type, Transport.UDP).getRcode() == Rcode.NOERROR);
+                Await.TIMEOUT, name, () -> store.query(name, type, Transport.UDP).getRcode() == Rcode.NOERROR);
     }
 
     private void register(String node, String address, String serviceFields) {
@@ -289,17 +289,17 @@ class DnsDifferentialIT {
     private boolean same(String name, int type, Transport transport) {
         return comparison.same(
                 name + " " + Type.string(type) + " over " + transport,
-                DnsClient.print(DnsClient.withoutExtras(real.ask(name, type, transport))),
-                DnsClient.print(store.ask(name, type, transport)));
+                DnsClient.print(DnsClient.withoutExtras(real.query(name, type, transport))),
+                DnsClient.print(store.query(name, type, transport)));
     }
 
     /** Returns Store's response. */
     private Message differs(String id, String name, int type) {
-        Message response = store.ask(name, type, Transport.UDP);
+        Message response = store.query(name, type, Transport.UDP);
         comparison.differs(
                 id,
                 name + " " + Type.string(type),
-                DnsClient.print(real.ask(name, type, Transport.UDP)),
+                DnsClient.print(real.query(name, type, Transport.UDP)),
                 DnsClient.print(response));
         return response;
     }

@@ -171,15 +171,15 @@ final class RandomSequence {
         ProclaimRequest proclaim =
                 ProclaimRequest.newBuilder().setValue(requests.value()).build();
         boolean comparesLeader = requests.chance(50);
-        LeaderRequest ask =
+        LeaderRequest leaderRequest =
                 LeaderRequest.newBuilder().setName(campaign.getName()).build();
-        sameText(ask, server -> elections(server).leader(ask));
+        sameText(leaderRequest, server -> elections(server).leader(leaderRequest));
         sameText(campaign, server -> {
             CampaignResponse elected = elections(server).campaign(campaign);
             elections(server)
                     .proclaim(
                             proclaim.toBuilder().setLeader(elected.getLeader()).build());
-            Message leader = elections(server).leader(ask);
+            Message leader = elections(server).leader(leaderRequest);
             elections(server)
                     .resign(ResignRequest.newBuilder()
                             .setLeader(elected.getLeader())

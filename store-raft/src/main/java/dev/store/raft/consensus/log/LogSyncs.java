@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Performs the extra syncs that must precede a sync of log entries, or a vote. */
 public final class LogSyncs {
-    private final LogDirectorySync names;
+    private final LogDirectorySync directorySync;
     private final SyncMarkerFile marker;
     private final LogSource source;
     private @Nullable RaftLog log;
@@ -18,7 +18,7 @@ public final class LogSyncs {
     }
 
     public LogSyncs(Path logDirectory, LogSource source) {
-        this.names = new LogDirectorySync(logDirectory);
+        this.directorySync = new LogDirectorySync(logDirectory);
         this.marker = new SyncMarkerFile(logDirectory);
         this.source = source;
     }
@@ -31,11 +31,11 @@ public final class LogSyncs {
             log = open;
         }
         marker.beforeSync(open.getFlushIndex(), written);
-        names.force();
+        directorySync.force();
     }
 
     /** Makes a stored vote durable before it is sent. Any thread may call this. */
     public void vote() throws IOException {
-        names.forceAlways();
+        directorySync.forceAlways();
     }
 }

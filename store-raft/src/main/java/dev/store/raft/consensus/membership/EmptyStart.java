@@ -49,7 +49,7 @@ public final class EmptyStart {
 
     // Used by the starting thread, and then by the one thread that polls.
     private Verdict verdict = Verdict.FOUNDER;
-    private long askedAtNanos;
+    private long queriedAtNanos;
     private long noClusterSeenAtNanos;
 
     /**
@@ -70,7 +70,7 @@ public final class EmptyStart {
                         .anyMatch(file -> file.getFileName().toString().startsWith("log_"))) {
             return;
         }
-        verdict = ask();
+        verdict = queryMembers();
         noClusterSeenAtNanos = System.nanoTime();
         if (verdict == Verdict.REPLACEMENT) {
             becomeReplacement();
@@ -98,8 +98,8 @@ public final class EmptyStart {
             noClusterSeenAtNanos = System.nanoTime();
         }
         Verdict found = verdict;
-        if (founderGuard.isClosed() && (founderGuard.clusterExists() || elapsed(askedAtNanos, IDLE_INTERVAL))) {
-            found = ask();
+        if (founderGuard.isClosed() && (founderGuard.clusterExists() || elapsed(queriedAtNanos, IDLE_INTERVAL))) {
+            found = queryMembers();
         }
         // While Raft traffic is blocked, a node has a log only if it won the first election.
         boolean hasLog = raft.division().getInfo().isAlive()
@@ -130,7 +130,7 @@ public final class EmptyStart {
                 options.self().name());
     }
 
-    private Verdict ask() {
+    private Verdict queryMembers() {
         Map<PeerAddress, CompletableFuture<FollowerStatus>> calls = new LinkedHashMap<>();
         for (PeerAddress other : options.initialMembers()) {
             if (!other.name().equals(options.self().name())) {
@@ -148,7 +148,7 @@ public final class EmptyStart {
                 members.disconnect(call.getKey().clientEndpoint());
             }
         }
-        askedAtNanos = System.nanoTime();
+        queriedAtNanos = System.nanoTime();
         return enforcesAccess
                 ? Verdict.REPLACEMENT
                 : FounderRules.evaluate(

@@ -29,11 +29,11 @@ final class JoinerProbe {
     /** Completes with the node's Raft id, or fails with {@link ErrorCode#LEARNER_NOT_READY}. Never throws. */
     CompletableFuture<RaftPeerId> id(PeerAddress joiner) {
         CompletableFuture<RaftPeerId> id = new CompletableFuture<>();
-        ask(joiner, System.nanoTime() + TIMEOUT.toNanos(), id);
+        probe(joiner, System.nanoTime() + TIMEOUT.toNanos(), id);
         return id;
     }
 
-    private void ask(PeerAddress joiner, long deadline, CompletableFuture<RaftPeerId> id) {
+    private void probe(PeerAddress joiner, long deadline, CompletableFuture<RaftPeerId> id) {
         CompletableFuture<MemberTerm> standing;
         try {
             standing = members.at(joiner.clientEndpoint()).currentTerm();
@@ -47,7 +47,7 @@ final class JoinerProbe {
                 found(joiner, response.member(), id);
             } else if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS) < deadline) {
                 CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS)
-                        .execute(() -> ask(joiner, deadline, id));
+                        .execute(() -> probe(joiner, deadline, id));
             } else {
                 id.completeExceptionally(notReady(joiner, "does not respond (" + reason(failure) + ")"));
             }

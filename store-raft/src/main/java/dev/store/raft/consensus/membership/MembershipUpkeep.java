@@ -24,7 +24,7 @@ public final class MembershipUpkeep {
     private final RaftPort raft;
     private final EmptyStart emptyStart;
     private final Relocation relocation;
-    private final MemberReplacer replaced;
+    private final MemberReplacer replacer;
     private final QuorumLossDiagnosis missing;
     private final Membership membership;
     private final Leadership leadership;
@@ -40,7 +40,7 @@ public final class MembershipUpkeep {
         this.raft = raft;
         this.emptyStart = emptyStart;
         this.relocation = new Relocation(options, raft, raft.endpoints());
-        this.replaced = new MemberReplacer(raft, membership);
+        this.replacer = new MemberReplacer(raft, membership);
         this.missing = new QuorumLossDiagnosis(raft, new VoterStatus(raft::division, raft.endpoints()), options.self());
         this.membership = membership;
         this.leadership = leadership;
@@ -83,7 +83,7 @@ public final class MembershipUpkeep {
     /** Adds to a status why there is no leader, and which members are being replaced. */
     public StatusResponse explain(StatusResponse status) {
         StatusResponse.Builder explained = missing.explain(status).toBuilder();
-        for (String name : replaced.names()) {
+        for (String name : replacer.names()) {
             explained.addMembersBeingReplaced(name);
             explained.addProblems("member \"" + name + "\" is being replaced and does not vote until it has caught up");
         }
@@ -107,9 +107,9 @@ public final class MembershipUpkeep {
             missing.check();
             if (leadership.leading()) {
                 membership.updateAddresses();
-                replaced.check();
+                replacer.check();
             } else {
-                replaced.clear();
+                replacer.clear();
             }
         } catch (RuntimeException | Error e) {
             // Catch errors too, because the executor would stop repeating the task.

@@ -66,7 +66,7 @@ final class QuorumLossDiagnosis {
             reason = "";
         } else if (now - leaderSeenAt > TIMEOUT_NANOS) {
             String found = OwnMembership.isAdmitted(raft.division())
-                    ? ask(List.copyOf(raft.division().getRaftConf().getCurrentPeers()))
+                    ? query(List.copyOf(raft.division().getRaftConf().getCurrentPeers()))
                     : "waiting to be added to a cluster: store member add " + self.name() + " --client "
                             + self.clientEndpoint() + " --raft " + self.raftEndpoint()
                             + " (not needed if it replaces a member with this name and these addresses: the leader then adds"
@@ -78,11 +78,11 @@ final class QuorumLossDiagnosis {
         }
     }
 
-    private String ask(List<RaftPeer> asked) {
+    private String query(List<RaftPeer> queried) {
         Map<RaftPeer, CompletableFuture<VoterResponse>> responses = new LinkedHashMap<>();
-        asked.stream()
+        queried.stream()
                 .sorted(Comparator.comparing(voter -> voter.getId().toString()))
-                .forEach(voter -> responses.put(voter, ask(voter)));
+                .forEach(voter -> responses.put(voter, query(voter)));
         // If no voter has a log, this is a new cluster, and all of them may vote.
         boolean begun = responses.values().stream().anyMatch(response -> response.join().lastIndex >= 0);
         List<String> missing = new ArrayList<>();
@@ -101,7 +101,7 @@ final class QuorumLossDiagnosis {
         }
         return missing.isEmpty()
                 ? ""
-                : (asked.size() / 2 + 1) + " of " + asked.size() + " voters are needed; " + String.join("; ", missing);
+                : (queried.size() / 2 + 1) + " of " + queried.size() + " voters are needed; " + String.join("; ", missing);
     }
 
     /** The address at which the other members call this one. */
@@ -122,7 +122,7 @@ final class QuorumLossDiagnosis {
      */
     private record VoterResponse(String leader, String trouble, long lastIndex) {}
 
-    private CompletableFuture<VoterResponse> ask(RaftPeer voter) {
+    private CompletableFuture<VoterResponse> query(RaftPeer voter) {
         if (voter.getId().equals(raft.self())) {
             return CompletableFuture.completedFuture(
                     new VoterResponse("", "", voters.ownFollowerStatus().lastIndex()));
@@ -130,8 +130,8 @@ final class QuorumLossDiagnosis {
         return voters.followerStatus(voter.getId().toString())
                 .copy()
                 .orTimeout(RESPONSE_MS, TimeUnit.MILLISECONDS)
-                .handle((following, failure) -> failure == null
-                        ? new VoterResponse(following.leader(), trouble(voter, following), following.lastIndex())
+                .handle((followerStatus, failure) -> failure == null
+                        ? new VoterResponse(followerStatus.leader(), trouble(voter, followerStatus), followerStatus.lastIndex())
                         : new VoterResponse(
                                 "",
                                 "does not respond at "
@@ -146,15 +146,15 @@ final class QuorumLossDiagnosis {
     }
 
     /** Describes the problem if a node with another Raft id responds at a voter's address; otherwise empty. */
-    private static String trouble(RaftPeer voter, FollowerStatus following) {
-        if (!following.member().equals(voter.getId().toString())
-                && RaftIds.name(following.member()).equals(RaftIds.name(voter.getId()))
-                && following.lastIndex() < 0) {
+    private static String trouble(RaftPeer voter, FollowerStatus followerStatus) {
+        if (!followerStatus.member().equals(voter.getId().toString())
+                && RaftIds.name(followerStatus.member()).equals(RaftIds.name(voter.getId()))
+                && followerStatus.lastIndex() < 0) {
             return EMPTY;
         }
-        return following.member().equals(voter.getId().toString())
+        return followerStatus.member().equals(voter.getId().toString())
                 ? ""
                 : "is not running at its address: the node there has another data directory of member \""
-                        + RaftIds.name(following.member()) + "\"; start the voter with its own data directory";
+                        + RaftIds.name(followerStatus.member()) + "\"; start the voter with its own data directory";
     }
 }

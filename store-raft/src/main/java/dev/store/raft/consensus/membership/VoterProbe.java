@@ -34,10 +34,10 @@ public final class VoterProbe {
     }
 
     /** Completes within the timeout with the sorted ids of the members that responded. Never fails. */
-    CompletableFuture<Set<String>> responsive(Collection<RaftPeer> asked) {
+    CompletableFuture<Set<String>> responsive(Collection<RaftPeer> peers) {
         Map<String, CompletableFuture<Boolean>> responses = new TreeMap<>();
-        for (RaftPeer peer : asked) {
-            responses.put(peer.getId().toString(), peer.getId().equals(self) ? yes() : ask(peer));
+        for (RaftPeer peer : peers) {
+            responses.put(peer.getId().toString(), peer.getId().equals(self) ? yes() : probe(peer));
         }
         return CompletableFuture.allOf(responses.values().toArray(new CompletableFuture<?>[0]))
                 .thenApply(done -> {
@@ -51,7 +51,7 @@ public final class VoterProbe {
                 });
     }
 
-    private CompletableFuture<Boolean> ask(RaftPeer peer) {
+    private CompletableFuture<Boolean> probe(RaftPeer peer) {
         if (peer.getClientAddress() == null) {
             return CompletableFuture.completedFuture(false);
         }

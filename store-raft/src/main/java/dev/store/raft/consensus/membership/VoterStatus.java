@@ -55,15 +55,15 @@ public final class VoterStatus {
      * throws.
      */
     public CompletableFuture<MemberTerm> currentTerm(String name) {
-        return ask(name, MemberCalls::currentTerm);
+        return query(name, MemberCalls::currentTerm);
     }
 
     /** Another member's follower status, sampled after the call. It fails like {@link #currentTerm}. */
     public CompletableFuture<FollowerStatus> followerStatus(String name) {
-        return ask(name, MemberCalls::followerStatus);
+        return query(name, MemberCalls::followerStatus);
     }
 
-    private <T> CompletableFuture<T> ask(String name, Function<MemberCalls, CompletableFuture<T>> call) {
+    private <T> CompletableFuture<T> query(String name, Function<MemberCalls, CompletableFuture<T>> call) {
         RaftPeer peer = division.get().getRaftConf().getPeer(RaftPeerId.valueOf(name));
         if (peer == null || peer.getClientAddress() == null) {
             return CompletableFuture.failedFuture(

@@ -67,7 +67,7 @@ public final class Proposer implements AutoCloseable {
     private boolean closed;
     private long lastWallTimeMs;
     private final Thread thread;
-    private volatile @Nullable WriteTraceListener traced;
+    private volatile @Nullable WriteTraceListener traceListener;
 
     /**
      * The dependencies of a proposer.
@@ -115,12 +115,12 @@ public final class Proposer implements AutoCloseable {
 
     /** Sets the listener for the timings of traced writes. */
     public void trace(WriteTraceListener observer) {
-        traced = observer;
+        traceListener = observer;
     }
 
     /** Queues a command. */
-    public CompletableFuture<CommandResult> propose(Command asked) {
-        Command command = asked.hasTrace() ? asked.toBuilder().clearTrace().build() : asked;
+    public CompletableFuture<CommandResult> propose(Command submitted) {
+        Command command = submitted.hasTrace() ? submitted.toBuilder().clearTrace().build() : submitted;
         int bytes = command.getSerializedSize();
         if (bytes > MAX_COMMAND_BYTES) {
             return refused(
@@ -134,7 +134,7 @@ public final class Proposer implements AutoCloseable {
                 bytes,
                 System.nanoTime(),
                 new CompletableFuture<>(),
-                asked.hasTrace() ? asked.getTrace() : null);
+                submitted.hasTrace() ? submitted.getTrace() : null);
         lock.lock();
         try {
             if (closed) {
@@ -298,7 +298,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void finished(PendingBatch batch) {
-        WriteTraceListener observer = traced;
+        WriteTraceListener observer = traceListener;
         if (observer != null) {
             batch.reportTimings(observer);
         }

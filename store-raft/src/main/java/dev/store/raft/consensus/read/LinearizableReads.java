@@ -245,7 +245,7 @@ public final class LinearizableReads {
     /** Queues a round's readers for another call, and fails those whose timeout is about to expire. */
     private void requeue(Round round, StoreException error) {
         long soon = System.nanoTime() + PAUSE_MS * 1_000_000;
-        StoreException told = error.code() == ErrorCode.UNREACHABLE
+        StoreException reported = error.code() == ErrorCode.UNREACHABLE
                 ? new StoreException(ErrorCode.NO_LEADER, "the leader cannot be reached: " + error.getMessage())
                 : error;
         List<Reader> late = new ArrayList<>();
@@ -254,7 +254,7 @@ public final class LinearizableReads {
                 (soon - reader.deadline >= 0 ? late : waiting).add(reader);
             }
         }
-        late.forEach(reader -> reader.fresh.completeExceptionally(told));
+        late.forEach(reader -> reader.fresh.completeExceptionally(reported));
     }
 
     /** Sends the next call after a settled round, if any reader is waiting. */

@@ -63,7 +63,7 @@ public final class ReadIndex {
     private final Duration timeout;
 
     private final Object lock = new Object();
-    private final Map<String, Asked> inFlight = new HashMap<>();
+    private final Map<String, Probe> inFlight = new HashMap<>();
     private final Map<String, Long> respondedAt = new HashMap<>();
     private List<CompletableFuture<Long>> waiting = new ArrayList<>();
     private @Nullable Round round;
@@ -78,14 +78,14 @@ public final class ReadIndex {
      */
     public record LeaderSample(long term, long committed, Quorum quorum) {}
 
-    private record Asked(Round round, long at) {}
+    private record Probe(Round round, long at) {}
 
     /**
      * A confirmation by a no-op entry.
      *
      * @param behind the reads that were waiting for the next round when the entry was appended
      */
-    private record ByLog(Round round, List<CompletableFuture<Long>> behind) {}
+    private record LogConfirmation(Round round, List<CompletableFuture<Long>> behind) {}
 
     /**
      * @param lead samples this member's state as the leader; returns null if it is not the leader
@@ -132,7 +132,7 @@ public final class ReadIndex {
             waiting.add(future);
             begun = round == null ? begin() : null;
         }
-        ask(begun, false);
+        sendProbes(begun, false);
         return future;
     }
 
@@ -166,29 +166,29 @@ public final class ReadIndex {
     }
 
     /** Sends the calls outside the lock, because a response may arrive before the call returns. */
-    private void ask(@Nullable Round running, boolean allVoters) {
+    private void sendProbes(@Nullable Round running, boolean allVoters) {
         if (running == null) {
             return;
         }
-        Asked asked = new Asked(running, System.nanoTime());
+        Probe probe = new Probe(running, System.nanoTime());
         List<String> chosen;
         synchronized (lock) {
-            chosen = round == running ? choose(asked, allVoters) : List.of();
+            chosen = round == running ? choose(probe, allVoters) : List.of();
         }
         for (String voter : chosen) {
             var unused = voters.apply(voter)
                     .whenComplete(
-                            (memberTerm, failure) -> onResponse(asked, voter, failure == null ? memberTerm : null));
+                            (memberTerm, failure) -> onResponse(probe, voter, failure == null ? memberTerm : null));
         }
     }
 
-    private List<String> choose(Asked asked, boolean allVoters) {
-        Round running = asked.round;
+    private List<String> choose(Probe probe, boolean allVoters) {
+        Round running = probe.round;
         Set<String> expected = new HashSet<>(running.confirmed);
         List<String> free = new ArrayList<>();
         for (String voter : running.lead.quorum().all()) {
-            Asked earlier = inFlight.get(voter);
-            if (earlier == null || asked.at - earlier.at >= TimeUnit.MILLISECONDS.toNanos(LOST_AFTER_MS)) {
+            Probe earlier = inFlight.get(voter);
+            if (earlier == null || probe.at - earlier.at >= TimeUnit.MILLISECONDS.toNanos(LOST_AFTER_MS)) {
                 if (!expected.contains(voter)) {
                     free.add(voter);
                 }
@@ -205,26 +205,26 @@ public final class ReadIndex {
             }
             expected.add(voter);
             chosen.add(voter);
-            inFlight.put(voter, asked);
+            inFlight.put(voter, probe);
         }
         return chosen;
     }
 
-    private void onResponse(Asked asked, String voter, @Nullable MemberTerm memberTerm) {
+    private void onResponse(Probe probe, String voter, @Nullable MemberTerm memberTerm) {
         Round next;
         synchronized (lock) {
-            inFlight.remove(voter, asked);
+            inFlight.remove(voter, probe);
             if (memberTerm == null) {
                 // An immediate retry would spin while the voter is down. The timer retries, more slowly.
                 return;
             }
             respondedAt.put(voter, System.nanoTime());
             next = round;
-            if (next != null && next == asked.round) {
+            if (next != null && next == probe.round) {
                 next = confirmed(next, voter, memberTerm);
             }
         }
-        ask(next, false);
+        sendProbes(next, false);
     }
 
     /** Counts a voter's response, and returns the round that needs more calls, if any. */
@@ -237,21 +237,21 @@ public final class ReadIndex {
     }
 
     /** Appends a no-op entry to confirm a round, and the reads that are queued behind it. */
-    private void confirmByLog(ByLog proof) {
+    private void confirmByLog(LogConfirmation confirmation) {
         var unused = log.get().whenComplete((done, failure) -> {
             Round next = null;
             synchronized (lock) {
-                proof.round.entries--;
+                confirmation.round.entries--;
                 LeaderSample now = lead.get();
-                if (now == null || now.term() != proof.round.lead.term()) {
+                if (now == null || now.term() != confirmation.round.lead.term()) {
                     // A later leader may have committed the entry, so it confirms nothing.
-                    next = round == proof.round ? giveUp("leadership was lost") : null;
+                    next = round == confirmation.round ? giveUp("leadership was lost") : null;
                 } else if (failure == null) {
-                    replies.execute(() -> proof.behind.forEach(reader -> reader.complete(now.committed())));
-                    next = round == proof.round ? finish(proof.round) : null;
+                    replies.execute(() -> confirmation.behind.forEach(reader -> reader.complete(now.committed())));
+                    next = round == confirmation.round ? finish(confirmation.round) : null;
                 }
             }
-            ask(next, false);
+            sendProbes(next, false);
         });
     }
 
@@ -278,7 +278,7 @@ public final class ReadIndex {
     private void checkRound() {
         Round slow = null;
         boolean allVoters = false;
-        ByLog byLog = null;
+        LogConfirmation byLog = null;
         synchronized (lock) {
             watched = false;
             Round running = round;
@@ -289,8 +289,8 @@ public final class ReadIndex {
             boolean overdue = now - running.startedAt > timeout.toNanos();
             if (overdue && running.entries == 0) {
                 slow = giveUp("a majority did not confirm this leader within " + timeout.toMillis() + " ms");
-            } else if (now - running.allAskedAt > TimeUnit.MILLISECONDS.toNanos(running.timeoutMs)) {
-                running.allAskedAt = now;
+            } else if (now - running.allProbedAt > TimeUnit.MILLISECONDS.toNanos(running.timeoutMs)) {
+                running.allProbedAt = now;
                 running.timeoutMs = AGAIN_AFTER_MS;
                 slow = running;
                 allVoters = true;
@@ -298,21 +298,21 @@ public final class ReadIndex {
             }
             watch();
         }
-        ask(slow, allVoters);
+        sendProbes(slow, allVoters);
         if (byLog != null) {
             confirmByLog(byLog);
         }
     }
 
     /** Returns the reads for which a no-op entry is due now, or null. The caller holds the lock. */
-    private @Nullable ByLog nextEntry(Round running, long now) {
+    private @Nullable LogConfirmation nextEntry(Round running, long now) {
         if (now - running.appendedAt <= TimeUnit.MILLISECONDS.toNanos(BY_LOG_AFTER_MS)
                 || (running.entries > 0 && waiting.isEmpty())) {
             return null;
         }
         running.appendedAt = now;
         running.entries++;
-        return new ByLog(running, List.copyOf(waiting));
+        return new LogConfirmation(running, List.copyOf(waiting));
     }
 
     private void complete(Round done) {
@@ -340,7 +340,7 @@ public final class ReadIndex {
         final List<CompletableFuture<Long>> readers;
         final Set<String> confirmed = new HashSet<>();
         final long startedAt = System.nanoTime();
-        long allAskedAt = startedAt;
+        long allProbedAt = startedAt;
         long timeoutMs = ALL_AFTER_MS;
         long appendedAt = startedAt;
         /** The number of no-op entries in flight for this round. */

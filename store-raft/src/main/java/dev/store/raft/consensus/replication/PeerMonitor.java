@@ -20,7 +20,7 @@ public final class PeerMonitor {
 
     private final RaftPort raft;
     private final Appenders appenders;
-    private final UnresponsivePeers silent;
+    private final UnresponsivePeers unresponsive;
 
     /** What a member is expected to deliver next. */
     private enum Expected {
@@ -36,7 +36,7 @@ public final class PeerMonitor {
         this.raft = raft;
         this.appenders = appenders;
         Duration timeout = timings.electionMax().compareTo(MIN_TIMEOUT) > 0 ? timings.electionMax() : MIN_TIMEOUT;
-        this.silent = new UnresponsivePeers(timeout, System::nanoTime, raft.routes()::reconnect);
+        this.unresponsive = new UnresponsivePeers(timeout, System::nanoTime, raft.routes()::reconnect);
     }
 
     /** Checks all members; called about twice a second, by one thread. */
@@ -47,10 +47,10 @@ public final class PeerMonitor {
             Progress progress = id.equals(raft.self()) ? null : progress(id);
             if (progress != null) {
                 awaited.add(id);
-                silent.expecting(id, progress);
+                unresponsive.expecting(id, progress);
             }
         }
-        silent.retain(awaited);
+        unresponsive.retain(awaited);
     }
 
     /** Null if nothing is expected of the member. */

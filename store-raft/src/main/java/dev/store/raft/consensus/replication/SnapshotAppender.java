@@ -49,7 +49,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
     private long warnedAt = System.nanoTime() - WARN_INTERVAL_NANOS;
 
     /** One attempt to send a snapshot. */
-    private record Transfer(SnapshotPins.Pin pin, SnapshotChunks parts, long index, long beganNanos) {}
+    private record Transfer(SnapshotPins.Pin pin, SnapshotChunks chunks, long index, long beganNanos) {}
 
     SnapshotAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
@@ -63,14 +63,14 @@ class SnapshotAppender extends WakeOnDemandAppender {
         sending = snapshot.getIndex();
         SnapshotPins.Pin pin = store.pins().pin(snapshot.getTermIndex());
         // A notification request has all the fields that a chunk request needs, except the data.
-        SnapshotChunks parts = new SnapshotChunks(
+        SnapshotChunks chunks = new SnapshotChunks(
                 requestId,
                 snapshot,
                 store.getSnapshotDir().toPath(),
                 buffers,
                 () -> newInstallSnapshotNotificationRequest(snapshot.getTermIndex()));
-        transfer = new Transfer(pin, parts, snapshot.getIndex(), System.nanoTime());
-        return () -> parts;
+        transfer = new Transfer(pin, chunks, snapshot.getIndex(), System.nanoTime());
+        return () -> chunks;
     }
 
     /** Ratis calls this once after each iteration of its loop, so any transfer of that iteration is over. */
@@ -139,7 +139,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
         // Cleared only now, after Ratis has recorded what the follower received.
         sending = -1;
         ended.pin().close();
-        ended.parts().close();
+        ended.chunks().close();
         long now = System.nanoTime();
         long millis = (now - ended.beganNanos()) / 1_000_000;
         // Ratis records the snapshot index once every chunk has a reply.
@@ -148,7 +148,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
                     "snapshot at index {} sent to member {}: {} bytes in {} ms",
                     ended.index(),
                     getFollowerId(),
-                    ended.parts().sentBytes(),
+                    ended.chunks().sentBytes(),
                     millis);
             return;
         }
@@ -164,8 +164,8 @@ class SnapshotAppender extends WakeOnDemandAppender {
                     ended.index(),
                     getFollowerId(),
                     millis,
-                    ended.parts().sentBytes(),
-                    ended.parts().totalBytes());
+                    ended.chunks().sentBytes(),
+                    ended.chunks().totalBytes());
         }
     }
 }

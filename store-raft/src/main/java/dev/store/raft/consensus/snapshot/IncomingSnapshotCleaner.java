@@ -24,10 +24,10 @@ public final class IncomingSnapshotCleaner {
 
     private final Path directory;
     private final LongSupplier nanos;
-    private Map<Path, Seen> seen = Map.of();
+    private Map<Path, SizeSample> seen = Map.of();
 
     /** The size of a directory, and when that size was first seen. */
-    private record Seen(long bytes, long atNanos) {}
+    private record SizeSample(long bytes, long atNanos) {}
 
     public IncomingSnapshotCleaner(Path dataDirectory, LongSupplier nanos) {
         this.directory = dataDirectory.resolve("snapshots-tmp");
@@ -40,23 +40,23 @@ public final class IncomingSnapshotCleaner {
      */
     public void cleanUp() {
         long now = nanos.getAsLong();
-        Map<Path, Seen> found = new HashMap<>();
+        Map<Path, SizeSample> found = new HashMap<>();
         boolean grown = false;
         try {
             for (Path entry : Directories.list(directory)) {
                 if (entry.getFileName().toString().startsWith(PREFIX)) {
                     long bytes = Directories.bytes(entry);
-                    Seen before = seen.get(entry);
+                    SizeSample before = seen.get(entry);
                     if (before != null && before.bytes() == bytes) {
                         found.put(entry, before);
                     } else {
-                        found.put(entry, new Seen(bytes, now));
+                        found.put(entry, new SizeSample(bytes, now));
                         grown |= bytes > 0;
                     }
                 }
             }
             long timeout = grown ? 0 : STALE_AFTER_NANOS;
-            for (Map.Entry<Path, Seen> entry : Map.copyOf(found).entrySet()) {
+            for (Map.Entry<Path, SizeSample> entry : Map.copyOf(found).entrySet()) {
                 if (now - entry.getValue().atNanos() > timeout) {
                     Directories.delete(entry.getKey());
                     found.remove(entry.getKey());

@@ -21,7 +21,7 @@ import org.apache.ratis.util.TimeDuration;
  * <p>It is public because Ratis finds it through {@link java.util.ServiceLoader}.
  */
 public final class NoRatisMetrics extends MetricRegistries {
-    private static final LongCounter COUNTER = new Uncounted();
+    private static final LongCounter COUNTER = new NoOpCounter();
     private static final Timekeeper TIMER = () -> {
         long start = System.nanoTime();
         return () -> System.nanoTime() - start;
@@ -105,7 +105,7 @@ public final class NoRatisMetrics extends MetricRegistries {
         }
     }
 
-    private static final class Uncounted implements LongCounter {
+    private static final class NoOpCounter implements LongCounter {
         @Override
         public void inc(long n) {
             // The value is never read.

@@ -38,7 +38,7 @@ final class AccessCheck {
     private final LeaseTable leases;
     private final Function<LeaseState, List<ByteString>> keysOn;
     private final RecordSource records;
-    private final LeaseAttachCache trust;
+    private final LeaseAttachCache attachCache;
     private final long nowMs;
     private final int featureLevel;
 
@@ -51,13 +51,13 @@ final class AccessCheck {
             LeaseTable leases,
             Function<LeaseState, List<ByteString>> keysOn,
             RecordSource records,
-            LeaseAttachCache trust,
+            LeaseAttachCache attachCache,
             long nowMs,
             int featureLevel) {
         this.leases = leases;
         this.keysOn = keysOn;
         this.records = records;
-        this.trust = trust;
+        this.attachCache = attachCache;
         this.nowMs = nowMs;
         this.featureLevel = featureLevel;
     }
@@ -117,25 +117,25 @@ final class AccessCheck {
                             + "\" was revoked or has expired (expected: a valid one; log in again)");
         }
         PermissionSet permissions = permissions(table, command);
-        CommandChecker asked = new CommandChecker(table, command, scope, permissions);
-        CommandPermissions demands = new CommandPermissions(scope, asked, featureLevel);
+        CommandChecker checker = new CommandChecker(table, command, scope, permissions);
+        CommandPermissions commandPermissions = new CommandPermissions(scope, checker, featureLevel);
         if (command.getGrantsCount() > 0) {
             permissions.requireLeaseWrite(scope.namespace());
         }
         switch (command.getKindCase()) {
-            case PUT -> demands.put(command.getPut());
-            case DELETE -> demands.delete(command.getDelete());
-            case TXN -> demands.txn(command.getTxn());
+            case PUT -> commandPermissions.put(command.getPut());
+            case DELETE -> commandPermissions.delete(command.getDelete());
+            case TXN -> commandPermissions.txn(command.getTxn());
             case COMPACT -> permissions.require(MANAGE_CLUSTER);
             case GRANT_LEASE, RENEW_LEASES -> permissions.requireLeaseWrite(scope.namespace());
-            case REVOKE_LEASE -> asked.revoke(command.getRevokeLease().getLeaseId());
+            case REVOKE_LEASE -> checker.revoke(command.getRevokeLease().getLeaseId());
             case CHECKPOINT_LEASES, EXPIRE_LEASES ->
                 throw new StoreException(
                         ErrorCode.PERMISSION_DENIED,
                         "only members say how long leases live (expected: another request)");
             case KIND_NOT_SET -> {}
         }
-        command.getRevokesList().forEach(asked::release);
+        command.getRevokesList().forEach(checker::release);
     }
 
     private PermissionSet permissions(AccessTable table, Command command) {
@@ -159,14 +159,14 @@ final class AccessCheck {
 
             @Override
             public void attach(long leaseId, ByteString key) {
-                trust.invalidate(leaseId);
+                attachCache.invalidate(leaseId);
             }
         };
-        CommandPermissions demands = new CommandPermissions(scope, invalidating, featureLevel);
+        CommandPermissions commandPermissions = new CommandPermissions(scope, invalidating, featureLevel);
         if (command.hasPut()) {
-            demands.put(command.getPut());
+            commandPermissions.put(command.getPut());
         } else if (command.hasTxn()) {
-            demands.txn(command.getTxn());
+            commandPermissions.txn(command.getTxn());
         }
     }
 
@@ -218,15 +218,15 @@ final class AccessCheck {
             LeaseState lease = find(leaseId);
             if (lease == null) {
                 // The command itself may grant the lease, with an id that an earlier lease had.
-                trust.invalidate(leaseId);
+                attachCache.invalidate(leaseId);
                 return;
             }
             String caller = command.getRolesCount() == 0
                     ? command.getPrincipal()
                     : command.getPrincipal() + "\0" + String.join("\0", command.getRolesList());
-            if (!trust.isLast(leaseId, caller, table)) {
+            if (!attachCache.isLast(leaseId, caller, table)) {
                 access.requireUse(lease, keysOn.apply(lease));
-                trust.attaches(leaseId, caller);
+                attachCache.attaches(leaseId, caller);
             }
             access.requireAttachment(lease, scope.key(key));
         }

@@ -32,7 +32,7 @@ final class AccessState {
     private static final ByteString RECORDS =
             Scope.records(ScopedKey.DEFAULT_NAMESPACE).prefix();
 
-    private final LeaseAttachCache trust = new LeaseAttachCache();
+    private final LeaseAttachCache attachCache = new LeaseAttachCache();
     private volatile AccessTable table;
 
     private AccessState(AccessTable table) {
@@ -58,8 +58,8 @@ final class AccessState {
         return table;
     }
 
-    LeaseAttachCache trust() {
-        return trust;
+    LeaseAttachCache attachCache() {
+        return attachCache;
     }
 
     /** Applies a change if it affects users, roles, tokens, logins or the mode. */

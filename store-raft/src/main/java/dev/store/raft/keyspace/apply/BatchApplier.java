@@ -49,7 +49,7 @@ final class BatchApplier {
     private final SessionTable sessions;
     private final AccessState access;
     private final AccessCheck accessCheck;
-    private final WriteBatchBuffer image;
+    private final WriteBatchBuffer batch;
     /** One buffer that is reused for all rows of the entry. */
     private final RowWriter row = new RowWriter(512);
 
@@ -87,15 +87,15 @@ final class BatchApplier {
             OrderedReader reader,
             RecordSource newest,
             Tables tables,
-            WriteBatchBuffer image) {
+            WriteBatchBuffer batch) {
         this.reader = reader;
         this.leases = tables.leases;
         this.sessions = tables.sessions;
         this.access = tables.access;
-        this.image = image;
+        this.batch = batch;
         this.records = new StagedRecords(newest);
-        this.attachments = new StagedAttachments(reader, image);
-        this.leaseCommands = new LeaseCommands(this, leases, image);
+        this.attachments = new StagedAttachments(reader, batch);
+        this.leaseCommands = new LeaseCommands(this, leases, batch);
         this.position = before.applied();
         this.stamp = stamp;
         this.budget = new EntryBudget(stamp.featureLevel);
@@ -104,7 +104,7 @@ final class BatchApplier {
         this.revision = before.revision();
         this.compactRevision = before.compactRevision();
         this.accessCheck =
-                new AccessCheck(leases, this::attachedKeys, records, access.trust(), wallTimeMs, stamp.featureLevel);
+                new AccessCheck(leases, this::attachedKeys, records, access.attachCache(), wallTimeMs, stamp.featureLevel);
     }
 
     List<CommandResult> apply(List<Command> commands) {
@@ -113,7 +113,7 @@ final class BatchApplier {
             results.add(apply(command));
         }
         // Sessions expire by the lease clock, so that a jump of the wall clock cannot expire them.
-        sessions.endBatch(leaseTimeMs, image);
+        sessions.endBatch(leaseTimeMs, batch);
         return results;
     }
 
@@ -201,7 +201,7 @@ final class BatchApplier {
         if ((command.getForgetWithoutEffect() && revision == before) || isOverloaded(result)) {
             return result;
         }
-        sessions.keep(claim, result, leaseTimeMs, image, !budget.isBounded());
+        sessions.keep(claim, result, leaseTimeMs, batch, !budget.isBounded());
         return result;
     }
 
@@ -336,14 +336,14 @@ final class BatchApplier {
         ByteString key = event.scopedKey();
         access.changed(event);
         if (current == null) {
-            image.delete(Rows.current(key));
+            batch.delete(Rows.current(key));
         } else {
-            LoggedChange.encodeRecord(row, current).put(image, Rows.current(key));
+            LoggedChange.encodeRecord(row, current).put(batch, Rows.current(key));
         }
         long previousRevision = previous == null ? 0 : previous.modRevision();
         LoggedChange change = new LoggedChange(ordinal, previousRevision, current, event.atMs(), event.by());
-        change.encode(row).put(image, Rows.revision(event.revision(), key));
-        image.put(Rows.history(key, event.revision()), NO_VALUE);
+        change.encode(row).put(batch, Rows.revision(event.revision(), key));
+        batch.put(Rows.history(key, event.revision()), NO_VALUE);
         attachments.change(key, previous == null ? 0 : previous.leaseId(), current == null ? 0 : current.leaseId());
     }
 

@@ -30,15 +30,15 @@ final class LeaseCommands {
 
     private final BatchApplier batch;
     private final LeaseTable leases;
-    private final WriteBatchBuffer image;
+    private final WriteBatchBuffer writeBatch;
     private final Set<Long> changed = new TreeSet<>();
     private final Set<Long> removed = new TreeSet<>();
     private int epochsGiven;
 
-    LeaseCommands(BatchApplier batch, LeaseTable leases, WriteBatchBuffer image) {
+    LeaseCommands(BatchApplier batch, LeaseTable leases, WriteBatchBuffer writeBatch) {
         this.batch = batch;
         this.leases = leases;
-        this.image = image;
+        this.writeBatch = writeBatch;
     }
 
     void apply(Command command, String namespace, CommandResult.Builder result) {
@@ -80,7 +80,7 @@ final class LeaseCommands {
     /** Rolls back a lease that was granted by the command that is now failing. */
     void undoGrant(long id) {
         if (leases.get(id) != null) {
-            leases.remove(id, image);
+            leases.remove(id, writeBatch);
             removed.add(id);
         }
         changed.remove(id);
@@ -144,7 +144,7 @@ final class LeaseCommands {
             mutation.removeFrom(lease.id(), key);
         }
         batch.commit(mutation);
-        leases.remove(lease.id(), image);
+        leases.remove(lease.id(), writeBatch);
         changed.remove(lease.id());
         removed.add(lease.id());
         return RevokeLeaseResult.newBuilder()
@@ -215,7 +215,7 @@ final class LeaseCommands {
     }
 
     private void put(LeaseState lease) {
-        leases.put(lease, image);
+        leases.put(lease, writeBatch);
         changed.add(lease.id());
         removed.remove(lease.id());
     }

@@ -70,14 +70,14 @@ final class LeaseTable {
         return size;
     }
 
-    void put(LeaseState lease, WriteBatchBuffer image) {
+    void put(LeaseState lease, WriteBatchBuffer batch) {
         size += leases.put(lease.id(), lease) == null ? 1 : 0;
-        image.put(Rows.lease(lease.id()), encode(lease));
+        batch.put(Rows.lease(lease.id()), encode(lease));
     }
 
-    void remove(long leaseId, WriteBatchBuffer image) {
+    void remove(long leaseId, WriteBatchBuffer batch) {
         size -= leases.remove(leaseId) == null ? 0 : 1;
-        image.delete(Rows.lease(leaseId));
+        batch.delete(Rows.lease(leaseId));
     }
 
     /** Adjusts the number of keys on a lease. Does nothing for a lease that was removed together with its keys. */

@@ -23,12 +23,12 @@ import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.mvcc.RecordSource;
 import dev.store.raft.keyspace.mvcc.StagedRecords;
 import dev.store.raft.keyspace.request.CompareEvaluator;
+import dev.store.raft.keyspace.request.EtcdRangeEvaluator;
 import dev.store.raft.keyspace.request.LockGuards;
 import dev.store.raft.keyspace.request.RangeEvaluator;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.keyspace.request.TxnEvaluator;
 import dev.store.raft.keyspace.request.TxnRules;
-import dev.store.raft.keyspace.request.WholeRange;
 import dev.store.raft.lease.LeaseState;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,7 @@ final class Mutation implements TxnEvaluator.Effects {
         // A range within a write sees the earlier writes of the command, and reports the revision that they will get.
         long revision = changes.isEmpty() ? stamp.revision - 1 : stamp.revision;
         return rules == TxnRules.ETCD
-                ? WholeRange.evaluate(records, stamp.scope, range, revision)
+                ? EtcdRangeEvaluator.evaluate(records, stamp.scope, range, revision)
                 : RangeEvaluator.evaluate(records, stamp.scope, range, revision, bounded);
     }
 

@@ -147,7 +147,7 @@ final class SessionTable {
             OperationClaim claim,
             CommandResult response,
             long clockMs,
-            WriteBatchBuffer image,
+            WriteBatchBuffer batch,
             boolean hashesMessages) {
         OperationId operation = claim.operation();
         long client = operation.getClientId();
@@ -156,7 +156,7 @@ final class SessionTable {
         long floor = Math.max(
                 before.floor, Math.max(operation.getAcknowledgedBelow(), highest - Limits.OPERATIONS_PER_CLIENT + 1));
         for (long gone = before.floor; gone < Math.min(floor, before.highest + 1); gone++) {
-            discard(client, gone, image);
+            discard(client, gone, batch);
         }
         if (operation.getSequence() >= floor) {
             byte[] row = Rows.result(client, operation.getSequence());
@@ -165,10 +165,10 @@ final class SessionTable {
             if (response.hasFailure() && !hashesMessages) {
                 CommandResult.Builder bare = response.toBuilder();
                 bare.getFailureBuilder().clearMessage();
-                image.put(row, encode(bare.build()));
+                batch.put(row, encode(bare.build()));
                 errorsOfBatch.put(ByteString.copyFrom(row), encoded);
             } else {
-                image.put(row, encoded);
+                batch.put(row, encoded);
             }
         }
         Owner owner = claim.owner();
@@ -178,14 +178,14 @@ final class SessionTable {
     }
 
     /** Finishes a batch: writes the sessions that changed, and deletes the expired ones. */
-    void endBatch(long clockMs, WriteBatchBuffer image) {
+    void endBatch(long clockMs, WriteBatchBuffer batch) {
         for (long client : changedOfBatch) {
             Session session = java.util.Objects.requireNonNull(sessions.get(client));
             RowWriter row = new RowWriter(24)
                     .number(session.floor)
                     .number(session.highest)
                     .number(session.usedMinute);
-            image.put(Rows.session(client), OwnerRows.append(row, session.owner).done());
+            batch.put(Rows.session(client), OwnerRows.append(row, session.owner).done());
         }
         changedOfBatch.clear();
         resultsOfBatch.clear();
@@ -194,9 +194,9 @@ final class SessionTable {
             Session session = byUse.first();
             byUse.remove(session);
             sessions.remove(session.clientId);
-            image.delete(Rows.session(session.clientId));
+            batch.delete(Rows.session(session.clientId));
             for (long sequence = session.floor; sequence <= session.highest; sequence++) {
-                image.delete(Rows.result(session.clientId, sequence));
+                batch.delete(Rows.result(session.clientId, sequence));
             }
         }
     }
@@ -205,16 +205,16 @@ final class SessionTable {
      * Writes the error messages after the batch's rows were hashed. Versions may then word an error differently, and a
      * retry still gets the same result as the first attempt.
      */
-    void writeErrorMessages(WriteBatchBuffer image) {
-        errorsOfBatch.forEach((row, response) -> image.put(row.toByteArray(), response));
+    void writeErrorMessages(WriteBatchBuffer batch) {
+        errorsOfBatch.forEach((row, response) -> batch.put(row.toByteArray(), response));
         errorsOfBatch.clear();
     }
 
-    private void discard(long client, long sequence, WriteBatchBuffer image) {
+    private void discard(long client, long sequence, WriteBatchBuffer batch) {
         byte[] row = Rows.result(client, sequence);
         resultsOfBatch.remove(ByteString.copyFrom(row));
         errorsOfBatch.remove(ByteString.copyFrom(row));
-        image.delete(row);
+        batch.delete(row);
     }
 
     private void store(Session session) {

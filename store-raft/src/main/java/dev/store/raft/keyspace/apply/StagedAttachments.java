@@ -13,16 +13,16 @@ import java.util.TreeSet;
 /** Tracks which keys are attached to which lease, including the unwritten changes of the current entry. */
 final class StagedAttachments {
     private final OrderedReader reader;
-    private final WriteBatchBuffer image;
+    private final WriteBatchBuffer batch;
     /**
      * The keys that this entry attached to each lease. Detached keys are not tracked, because one deletion may detach
      * very many. The record of a key says which lease it is really on.
      */
     private final Map<Long, TreeSet<ByteString>> staged = new TreeMap<>();
 
-    StagedAttachments(OrderedReader reader, WriteBatchBuffer image) {
+    StagedAttachments(OrderedReader reader, WriteBatchBuffer batch) {
         this.reader = reader;
-        this.image = image;
+        this.batch = batch;
     }
 
     /** Records that a key moved from one lease to another; 0 means no lease. */
@@ -31,10 +31,10 @@ final class StagedAttachments {
             return;
         }
         if (from != 0) {
-            image.delete(Rows.attachment(from, key));
+            batch.delete(Rows.attachment(from, key));
         }
         if (to != 0) {
-            image.put(Rows.attachment(to, key), new byte[0]);
+            batch.put(Rows.attachment(to, key), new byte[0]);
             staged.computeIfAbsent(to, id -> new TreeSet<>(ByteString.unsignedLexicographicalComparator()))
                     .add(key);
         }

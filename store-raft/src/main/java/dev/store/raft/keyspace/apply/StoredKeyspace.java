@@ -51,8 +51,8 @@ public final class StoredKeyspace implements Keyspace {
     private final StoredHistory history;
     private final PhysicalCompactor compactor;
     private final RecentHashes hashes;
-    private final KeyCountTracker counted;
-    private final WriteBatchBuffer image = new WriteBatchBuffer();
+    private final KeyCountTracker countTracker;
+    private final WriteBatchBuffer writeBatch = new WriteBatchBuffer();
     /** The state that is visible to readers. The apply thread updates it after the storage write. */
     private volatile MetaState published;
     /** Updated before {@link #published}. */
@@ -83,7 +83,7 @@ public final class StoredKeyspace implements Keyspace {
         this.compactor = new PhysicalCompactor(store, observers.background, observers.onFailure);
         this.hashes = new RecentHashes();
         hashes.add(published.applied().index(), published.hash());
-        this.counted = new KeyCountTracker(store, observers.background);
+        this.countTracker = new KeyCountTracker(store, observers.background);
         compactor.compactTo(published.compactRevision());
     }
 
@@ -142,15 +142,15 @@ public final class StoredKeyspace implements Keyspace {
             return List.of();
         }
         List<Command> commands = guard.begin(position, batch) ? batch.getCommandsList() : List.of();
-        image.clear();
+        writeBatch.clear();
         int level = FeatureLevel.of(batch, position.index());
         if (level > featureLevel) {
-            image.put(Rows.META_FORMAT, new byte[] {(byte) level});
+            writeBatch.put(Rows.META_FORMAT, new byte[] {(byte) level});
         }
         ClusterIncarnation begun = incarnation.after(batch, published.revision(), position.index());
         boolean begins = !begun.equals(incarnation);
         if (begins) {
-            image.put(Rows.META_INCARNATION, IncarnationRow.encode(begun));
+            writeBatch.put(Rows.META_INCARNATION, IncarnationRow.encode(begun));
         }
         MetaState before = begins ? published.jumpedTo(begun.firstRevision()) : published;
         boolean stampedInTerm = BatchApplier.isOfTerm(batch.getLeaseTerm(), position);
@@ -163,11 +163,11 @@ public final class StoredKeyspace implements Keyspace {
                 before.hash());
         BatchApplier.Stamp stamp = new BatchApplier.Stamp(stampedInTerm, level);
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
-        BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, image);
+        BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, writeBatch);
         List<CommandResult> results = applier.apply(commands);
         // The hash covers exactly the rows that are written, so any difference between two replicas shows in it.
-        long hash = Hashes.mix(Hashes.mix(before.hash(), position.index()), image.checksum());
-        sessions.writeErrorMessages(image);
+        long hash = Hashes.mix(Hashes.mix(before.hash(), position.index()), writeBatch.checksum());
+        sessions.writeErrorMessages(writeBatch);
         MetaState after = new MetaState(
                 position,
                 applier.revision(),
@@ -175,11 +175,11 @@ public final class StoredKeyspace implements Keyspace {
                 stamped.wallTimeMs(),
                 stamped.leaseTimeMs(),
                 hash);
-        image.put(Rows.META_STATE, after.encode());
+        writeBatch.put(Rows.META_STATE, after.encode());
         beginWrite();
-        store.write(image);
+        store.write(writeBatch);
         newest.written(applier.revisions());
-        counted.applied(position.index(), applier.revisions());
+        countTracker.applied(position.index(), applier.revisions());
         featureLevel = Math.max(featureLevel, level);
         // Set first, so that a reader that sees a revision also sees the incarnation that issued it.
         incarnation = begun;
@@ -220,10 +220,10 @@ public final class StoredKeyspace implements Keyspace {
     public void advance(LogPosition position) {
         if (position.index() > published.applied().index()) {
             MetaState after = published.withApplied(position);
-            image.clear();
-            image.put(Rows.META_STATE, after.encode());
-            store.write(image);
-            counted.applied(position.index(), List.of());
+            writeBatch.clear();
+            writeBatch.put(Rows.META_STATE, after.encode());
+            store.write(writeBatch);
+            countTracker.applied(position.index(), List.of());
             published = after;
             hashes.add(position.index(), after.hash());
         }
@@ -272,7 +272,7 @@ public final class StoredKeyspace implements Keyspace {
 
     @Override
     public KeyspaceView view() {
-        return new StoredView(store.snapshot(), counted);
+        return new StoredView(store.snapshot(), countTracker);
     }
 
     /**

@@ -45,13 +45,13 @@ import java.util.zip.CRC32C;
  */
 final class StoredView implements KeyspaceView {
     private final OrderedReader reader;
-    private final KeyCountTracker counted;
+    private final KeyCountTracker countTracker;
     private final MetaState meta;
 
     /** Takes ownership of the reader, and closes it if the constructor fails. */
-    StoredView(OrderedReader reader, KeyCountTracker counted) {
+    StoredView(OrderedReader reader, KeyCountTracker countTracker) {
         this.reader = reader;
-        this.counted = counted;
+        this.countTracker = countTracker;
         try {
             byte[] row = reader.get(Rows.META_STATE);
             this.meta = row == null ? MetaState.EMPTY : MetaState.decode(row);
@@ -149,7 +149,7 @@ final class StoredView implements KeyspaceView {
     }
 
     private RecordSource counting(CurrentRecords records) {
-        return new CountingRecords(records, counted, meta.applied().index());
+        return new CountingRecords(records, countTracker, meta.applied().index());
     }
 
     static StoreException compacted(long revision, long compactRevision) {

@@ -145,8 +145,8 @@ public final class LeaseAccess {
     }
 
     private boolean mayChange(PermissionSet held, ByteString scopedKey) {
-        RequiredPermission demand = CommandPermissions.toChange(scopedKey, featureLevel);
-        return demand == null || held.allows(demand);
+        RequiredPermission required = CommandPermissions.toChange(scopedKey, featureLevel);
+        return required == null || held.allows(required);
     }
 
     private static boolean isSessionKey(ByteString scopedKey) {

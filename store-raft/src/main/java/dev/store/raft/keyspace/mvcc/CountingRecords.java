@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The latest records of a view, with key counts from {@link KeyCountTracker} when they are available. */
 public final class CountingRecords implements RecordSource {
     private final CurrentRecords records;
-    private final KeyCountTracker counted;
+    private final KeyCountTracker countTracker;
     private final long index;
 
     /**
@@ -17,9 +17,9 @@ public final class CountingRecords implements RecordSource {
      *
      * @param index the applied index of that view
      */
-    public CountingRecords(CurrentRecords records, KeyCountTracker counted, long index) {
+    public CountingRecords(CurrentRecords records, KeyCountTracker countTracker, long index) {
         this.records = records;
-        this.counted = counted;
+        this.countTracker = countTracker;
         this.index = index;
     }
 
@@ -35,12 +35,12 @@ public final class CountingRecords implements RecordSource {
 
     @Override
     public long count(KeyRange range) {
-        KeyCounts counts = counted.at(index);
+        KeyCounts counts = countTracker.at(index);
         if (counts != null) {
             return counts.count(range, records::count);
         }
         long count = records.count(range);
-        counted.counted(count);
+        countTracker.counted(count);
         return count;
     }
 }

@@ -142,31 +142,31 @@ public final class PhysicalCompactor {
 
     /** Removes the rows that became unreadable when the compaction revision moved from {@code from} to {@code to}. */
     private void pass(long from, long to) {
-        WriteBatchBuffer image = new WriteBatchBuffer();
+        WriteBatchBuffer batch = new WriteBatchBuffer();
         long reached = from;
         deletions = 0;
         try (OrderedReader reader = store.snapshot();
                 RowCursor rows = reader.cursor(Rows.revisionStart(from), Rows.revisionStart(to + 1))) {
             for (boolean valid = rows.first(); valid && !stopped; valid = rows.next()) {
                 long revision = Rows.revisionOf(rows.key());
-                if (image.count() >= ROWS_PER_BATCH) {
+                if (batch.count() >= ROWS_PER_BATCH) {
                     // All rows of `reached` have been processed once the next revision begins, except that a resumed
                     // pass handles its deletions again. A revision may have any number of rows; a partly processed one
                     // is repeated after a restart.
-                    write(image, revision == reached ? done : reached);
+                    write(batch, revision == reached ? done : reached);
                 }
                 reached = revision;
-                remove(image, reader, rows, from, to);
+                remove(batch, reader, rows, from, to);
             }
         }
         if (!stopped) {
-            write(image, to);
+            write(batch, to);
             reclaim(to);
             complete();
         }
     }
 
-    private void remove(WriteBatchBuffer image, OrderedReader reader, RowCursor rows, long from, long to) {
+    private void remove(WriteBatchBuffer batch, OrderedReader reader, RowCursor rows, long from, long to) {
         long revision = Rows.revisionOf(rows.key());
         ByteString key = Rows.keyOfRevision(rows.key());
         LoggedChange change = LoggedChange.decode(rows.value());
@@ -179,12 +179,12 @@ public final class PhysicalCompactor {
             } else {
                 removedBytes += rows.value().length;
             }
-            image.delete(previous);
-            image.delete(Rows.history(key, change.previousRevision()));
+            batch.delete(previous);
+            batch.delete(Rows.history(key, change.previousRevision()));
         }
         if (change.current() == null && revision < to) {
-            image.delete(Rows.revision(revision, key));
-            image.delete(Rows.history(key, revision));
+            batch.delete(Rows.revision(revision, key));
+            batch.delete(Rows.history(key, revision));
         }
     }
 
@@ -200,12 +200,12 @@ public final class PhysicalCompactor {
         return deleted == null ? 0 : (long) share * deleted.length;
     }
 
-    private void write(WriteBatchBuffer image, long progress) {
+    private void write(WriteBatchBuffer batch, long progress) {
         byte[] row = new byte[8];
         Rows.putLong(row, 0, progress);
-        image.put(Rows.META_PHYSICAL, row);
-        store.write(image);
-        image.clear();
+        batch.put(Rows.META_PHYSICAL, row);
+        store.write(batch);
+        batch.clear();
         done = progress;
     }
 

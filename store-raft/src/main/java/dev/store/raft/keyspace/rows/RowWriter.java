@@ -54,8 +54,8 @@ public final class RowWriter {
     }
 
     /** Adds the encoded value to a write batch under a key, and resets the buffer for the next value. */
-    public void put(WriteBatchBuffer image, byte[] key) {
-        image.put(key, bytes, size);
+    public void put(WriteBatchBuffer batch, byte[] key) {
+        batch.put(key, bytes, size);
         size = 0;
     }
 

@@ -26,10 +26,10 @@ class DiskSpaceTest {
 
     @Test
     void warnsEarlyAboutLowSpaceAndStillAcceptsWrites() {
-        look(DiskSpace.LOW_BYTES);
+        poll(DiskSpace.LOW_BYTES);
         assertThat(space.problems()).isEmpty();
 
-        look(DiskSpace.LOW_BYTES - 1);
+        poll(DiskSpace.LOW_BYTES - 1);
 
         assertThat(space.problems())
                 .singleElement()
@@ -40,7 +40,7 @@ class DiskSpaceTest {
 
     @Test
     void rejectsPutsBeforeTheDiskIsFull() {
-        look(DiskSpace.SHORT_BYTES - 1);
+        poll(DiskSpace.SHORT_BYTES - 1);
 
         for (Command command : new Command[] {PUT, txn(put()), record(5_000)}) {
             assertThatThrownBy(() -> space.requireSpace(command))
@@ -53,7 +53,7 @@ class DiskSpaceTest {
 
     @Test
     void writesThatFreeSpaceOrKeepLocksAliveAreAlwaysAccepted() {
-        look(0);
+        poll(0);
 
         Command delete =
                 Command.newBuilder().setDelete(Delete.getDefaultInstance()).build();
@@ -69,18 +69,18 @@ class DiskSpaceTest {
 
     @Test
     void acceptsPutsAgainOnceThereIsClearlyEnoughSpace() {
-        look(DiskSpace.SHORT_BYTES - 1);
-        look(DiskSpace.SHORT_BYTES + 1);
+        poll(DiskSpace.SHORT_BYTES - 1);
+        poll(DiskSpace.SHORT_BYTES + 1);
         assertThatThrownBy(() -> space.requireSpace(PUT)).isInstanceOf(StoreException.class);
 
-        look(2 * DiskSpace.SHORT_BYTES);
+        poll(2 * DiskSpace.SHORT_BYTES);
 
         assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
     }
 
     @Test
     void rejectsPutsWhenAMajorityWouldFillUp() {
-        look(DiskSpace.LOW_BYTES);
+        poll(DiskSpace.LOW_BYTES);
         space.updateVoters(3, 1);
         assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
 
@@ -91,7 +91,7 @@ class DiskSpaceTest {
         assertThatCode(() -> space.requireSpace(PUT)).doesNotThrowAnyException();
     }
 
-    private void look(long bytes) {
+    private void poll(long bytes) {
         free = bytes;
         space.check();
     }

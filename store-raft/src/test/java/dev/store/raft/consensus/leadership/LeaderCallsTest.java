@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 /** Tests {@link LeaderCalls}. */
 @Timeout(30)
 class LeaderCallsTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
-    private static final Duration IMPATIENT = Duration.ofMillis(100);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(100);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Map<MemberCalls, CompletableFuture<String>> responses =
@@ -43,7 +43,7 @@ class LeaderCallsTest {
 
     @Test
     void aCallThatWaitsAtALeaderThatHangsIsMadeAtTheNextOne() {
-        CompletableFuture<String> call = call(PATIENT, RetrySafety.IDEMPOTENT);
+        CompletableFuture<String> call = call(LONG_TIMEOUT, RetrySafety.IDEMPOTENT);
         leader = second;
         response(second).complete("renewed");
         assertThat(call.join()).isEqualTo("renewed");
@@ -51,7 +51,7 @@ class LeaderCallsTest {
 
     @Test
     void theOldLeadersResponseCountsEvenAfterARetryOnTheNextOne() {
-        CompletableFuture<String> call = call(PATIENT, RetrySafety.DEDUPLICATED);
+        CompletableFuture<String> call = call(LONG_TIMEOUT, RetrySafety.DEDUPLICATED);
         leader = second;
         Cluster.await("the next leader is asked", () -> responses.get(second.calls()) != null);
         response(first).complete("done");
@@ -60,7 +60,7 @@ class LeaderCallsTest {
 
     @Test
     void aWriteThatIsNotIdempotentIsNotRetried() {
-        CompletableFuture<String> call = call(PATIENT, RetrySafety.UNSAFE);
+        CompletableFuture<String> call = call(LONG_TIMEOUT, RetrySafety.UNSAFE);
         leader = second;
         assertFails(call, ErrorCode.OUTCOME_UNKNOWN, "\"first\" received the request as the leader");
         assertThat(responses).doesNotContainKey(second.calls());
@@ -68,8 +68,8 @@ class LeaderCallsTest {
 
     @Test
     void aLeadershipTransferWaitsForTheOldLeadersResponse() {
-        CompletableFuture<String> transfer = call(PATIENT, RetrySafety.AWAITED);
-        CompletableFuture<String> other = call(PATIENT, RetrySafety.UNSAFE);
+        CompletableFuture<String> transfer = call(LONG_TIMEOUT, RetrySafety.AWAITED);
+        CompletableFuture<String> other = call(LONG_TIMEOUT, RetrySafety.UNSAFE);
         leader = second;
         Cluster.await("the other call to fail", other::isDone);
         assertThat(transfer).isNotDone();
@@ -79,7 +79,7 @@ class LeaderCallsTest {
 
     @Test
     void aPromptResponseFromADeposedLeaderIsUsed() {
-        CompletableFuture<String> call = call(PATIENT, RetrySafety.UNSAFE);
+        CompletableFuture<String> call = call(LONG_TIMEOUT, RetrySafety.UNSAFE);
         leader = second;
         response(first).completeExceptionally(new StoreException(ErrorCode.NO_LEADER, "nothing was proposed"));
         response(second).complete("done");
@@ -89,7 +89,7 @@ class LeaderCallsTest {
     @Test
     void withoutALeaderTheTimeoutReportsThatNothingWasProposed() {
         leader = null;
-        assertFails(call(IMPATIENT, RetrySafety.UNSAFE), ErrorCode.NO_LEADER, "nothing was proposed");
+        assertFails(call(SHORT_TIMEOUT, RetrySafety.UNSAFE), ErrorCode.NO_LEADER, "nothing was proposed");
     }
 
     @Test

@@ -16,9 +16,9 @@ class SyncMarkerFileTest {
 
     @Test
     void entriesThatAreSyncedOneByOneNeedNoMarker() {
-        SyncMarkerFile note = new SyncMarkerFile(directory);
+        SyncMarkerFile marker = new SyncMarkerFile(directory);
         for (int i = 0; i < 10; i++) {
-            note.beforeSync(i, i + 1);
+            marker.beforeSync(i, i + 1);
         }
 
         assertThat(directory).isEmptyDirectory();
@@ -27,12 +27,12 @@ class SyncMarkerFileTest {
 
     @Test
     void aRangeStaysRecordedUntilTheNextOne() {
-        SyncMarkerFile note = new SyncMarkerFile(directory);
-        note.beforeSync(1_000_000, 1_000_128);
-        note.beforeSync(1_000_128, 1_000_129);
+        SyncMarkerFile marker = new SyncMarkerFile(directory);
+        marker.beforeSync(1_000_000, 1_000_128);
+        marker.beforeSync(1_000_128, 1_000_129);
         assertThat(SyncMarkerFile.read(directory)).isEqualTo(new SyncMarkerFile.Range(1_000_000, 1_000_128));
 
-        note.beforeSync(1_000_129, 1_000_131);
+        marker.beforeSync(1_000_129, 1_000_131);
 
         assertThat(SyncMarkerFile.read(directory)).isEqualTo(new SyncMarkerFile.Range(1_000_129, 1_000_131));
     }

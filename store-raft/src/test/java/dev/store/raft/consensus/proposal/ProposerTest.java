@@ -151,14 +151,14 @@ class ProposerTest {
     void noCommandIsLostUnderAnyTiming() throws Exception {
         ExecutorService log = Executors.newSingleThreadExecutor();
         Proposer busy = started(batch -> log.execute(() -> end(batch)));
-        AtomicInteger answered = new AtomicInteger();
+        AtomicInteger completed = new AtomicInteger();
         List<Thread> clients = new ArrayList<>();
         try {
             for (int client = 0; client < 8; client++) {
                 Thread thread = new Thread(() -> {
                     for (int i = 0; i < 2_000; i++) {
                         busy.propose(put).join();
-                        answered.incrementAndGet();
+                        completed.incrementAndGet();
                     }
                 });
                 thread.start();
@@ -167,7 +167,7 @@ class ProposerTest {
             for (Thread client : clients) {
                 client.join();
             }
-            assertThat(answered).hasValue(16_000);
+            assertThat(completed).hasValue(16_000);
         } finally {
             busy.close();
             log.shutdownNow();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests {@link LinearizableReads}. */
 @Timeout(30)
 class LinearizableReadsTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AppliedIndex applied = new AppliedIndex(timer, Runnable::run);
@@ -44,9 +44,9 @@ class LinearizableReadsTest {
     @Test
     void readersThatArriveDuringACallShareTheNextOneAndNotThatOne() {
         applied.advance(10, 10);
-        CompletableFuture<Void> first = reads.await(PATIENT);
+        CompletableFuture<Void> first = reads.await(LONG_TIMEOUT);
         List<CompletableFuture<Void>> later =
-                IntStream.range(0, 100).mapToObj(i -> reads.await(PATIENT)).toList();
+                IntStream.range(0, 100).mapToObj(i -> reads.await(LONG_TIMEOUT)).toList();
 
         calls.get(0).complete(3L);
         assertThat(first).isCompleted();
@@ -60,7 +60,7 @@ class LinearizableReadsTest {
 
     @Test
     void aReaderWaitsUntilTheIndexIsApplied() {
-        CompletableFuture<Void> reader = reads.await(PATIENT);
+        CompletableFuture<Void> reader = reads.await(LONG_TIMEOUT);
         calls.get(0).complete(3L);
         assertThat(reader).isNotDone();
         applied.advance(3, 1);
@@ -70,29 +70,29 @@ class LinearizableReadsTest {
     @Test
     void aTransientFailureIsRetriedForReadersWithTimeLeft() {
         applied.advance(10, 10);
-        CompletableFuture<Void> patient = reads.await(PATIENT);
+        CompletableFuture<Void> longRead = reads.await(LONG_TIMEOUT);
         calls.get(0).completeExceptionally(noLeader());
-        CompletableFuture<Void> newcomer = reads.await(PATIENT);
-        CompletableFuture<Void> impatient = reads.await(Duration.ofMillis(1));
+        CompletableFuture<Void> newcomer = reads.await(LONG_TIMEOUT);
+        CompletableFuture<Void> shortRead = reads.await(Duration.ofMillis(1));
         Cluster.await("another call", () -> calls.size() == 2);
         calls.get(1).completeExceptionally(noLeader());
         Cluster.await("yet another call", () -> calls.size() == 3);
-        assertThat(impatient).isCompletedExceptionally();
-        assertThat(impatient
+        assertThat(shortRead).isCompletedExceptionally();
+        assertThat(shortRead
                         .handle((ok, failure) -> ((StoreException) failure).code())
                         .join())
                 .isEqualTo(ErrorCode.NO_LEADER);
-        assertThat(patient).isNotDone();
+        assertThat(longRead).isNotDone();
 
         calls.get(2).complete(1L);
-        patient.join();
+        longRead.join();
         newcomer.join();
     }
 
     @Test
     void aPermanentErrorIsReportedAtOnce() {
-        CompletableFuture<Void> reader = reads.await(PATIENT);
-        CompletableFuture<Void> later = reads.await(PATIENT);
+        CompletableFuture<Void> reader = reads.await(LONG_TIMEOUT);
+        CompletableFuture<Void> later = reads.await(LONG_TIMEOUT);
         calls.get(0).completeExceptionally(new StoreException(ErrorCode.NOT_READY, "stopping"));
         assertThat(reader).isCompletedExceptionally();
         assertThat(later).isNotDone();
@@ -103,8 +103,8 @@ class LinearizableReadsTest {
     void anUnresponsiveLeaderDoesNotBlockReaders() {
         applied.advance(10, 10);
         LinearizableReads hasty = reads(Duration.ofMillis(20));
-        CompletableFuture<Void> first = hasty.await(PATIENT);
-        CompletableFuture<Void> second = hasty.await(PATIENT);
+        CompletableFuture<Void> first = hasty.await(LONG_TIMEOUT);
+        CompletableFuture<Void> second = hasty.await(LONG_TIMEOUT);
         Cluster.await("a call that supersedes the first", () -> calls.size() >= 2);
 
         calls.get(1).complete(1L);
@@ -113,7 +113,7 @@ class LinearizableReadsTest {
         calls.get(0).completeExceptionally(noLeader());
 
         // Whichever calls were superseded meanwhile, a new reader is served by a call that is sent now or later.
-        CompletableFuture<Void> third = hasty.await(PATIENT);
+        CompletableFuture<Void> third = hasty.await(LONG_TIMEOUT);
         Cluster.await("the third reader", () -> {
             calls.get(calls.size() - 1).complete(1L);
             return third.isDone();
@@ -123,26 +123,26 @@ class LinearizableReadsTest {
 
     @Test
     void aReaderFailsAtItsOwnTimeout() {
-        CompletableFuture<Void> patient = reads.await(PATIENT);
-        CompletableFuture<Void> impatient = reads.await(Duration.ofMillis(100));
-        assertThat(failure(impatient)).isEqualTo(ErrorCode.NO_LEADER);
-        assertThat(patient).isNotDone();
+        CompletableFuture<Void> longRead = reads.await(LONG_TIMEOUT);
+        CompletableFuture<Void> shortRead = reads.await(Duration.ofMillis(100));
+        assertThat(failure(shortRead)).isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(longRead).isNotDone();
         assertThat(calls).hasSize(1);
     }
 
     @Test
     void aShortTimeoutIsHonoredInACallSharedWithALongOne() {
         applied.advance(0, 0);
-        CompletableFuture<Void> first = reads.await(PATIENT);
-        CompletableFuture<Void> patient = reads.await(PATIENT);
-        CompletableFuture<Void> impatient = reads.await(Duration.ofMillis(200));
+        CompletableFuture<Void> first = reads.await(LONG_TIMEOUT);
+        CompletableFuture<Void> longRead = reads.await(LONG_TIMEOUT);
+        CompletableFuture<Void> shortRead = reads.await(Duration.ofMillis(200));
         calls.get(0).complete(0L);
         first.join();
         calls.get(1).complete(3L);
-        assertThat(failure(impatient)).isEqualTo(ErrorCode.NOT_READY);
-        assertThat(patient).isNotDone();
+        assertThat(failure(shortRead)).isEqualTo(ErrorCode.NOT_READY);
+        assertThat(longRead).isNotDone();
         applied.advance(3, 1);
-        patient.join();
+        longRead.join();
     }
 
     private static ErrorCode failure(CompletableFuture<Void> reader) {

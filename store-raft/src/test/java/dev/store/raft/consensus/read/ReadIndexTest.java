@@ -33,7 +33,7 @@ class ReadIndexTest {
     private final List<CompletableFuture<Boolean>> entries = new CopyOnWriteArrayList<>();
     private volatile boolean logFails;
     private final ReadIndex readIndex =
-            new ReadIndex("n1", () -> lead, this::ask, this::append, timer, Runnable::run, Duration.ofSeconds(1));
+            new ReadIndex("n1", () -> lead, this::probe, this::append, timer, Runnable::run, Duration.ofSeconds(1));
 
     private record Call(String voter, CompletableFuture<MemberTerm> response) {
         void confirms() {
@@ -41,7 +41,7 @@ class ReadIndexTest {
         }
     }
 
-    private CompletableFuture<MemberTerm> ask(String voter) {
+    private CompletableFuture<MemberTerm> probe(String voter) {
         Call call = new Call(voter, new CompletableFuture<>());
         calls.add(call);
         return call.response;

@@ -24,7 +24,7 @@ class ReadYourWritesTest {
     private final AppliedIndex applied = new AppliedIndex(timer, Runnable::run);
     private final CompletableFuture<Void> fresh = new CompletableFuture<>();
     private boolean leads;
-    private final ReadYourWrites shown = new ReadYourWrites(() -> leads, applied, timeout -> fresh);
+    private final ReadYourWrites readYourWrites = new ReadYourWrites(() -> leads, applied, timeout -> fresh);
 
     @AfterEach
     void stop() {
@@ -34,7 +34,7 @@ class ReadYourWritesTest {
     @Test
     void aFollowerRespondsWhenItHasAppliedTheWrite() {
         applied.advance(8, 4);
-        CompletableFuture<CommandResult> response = shown.await(Cluster.put("k", "v"), AT_FIVE);
+        CompletableFuture<CommandResult> response = readYourWrites.await(Cluster.put("k", "v"), AT_FIVE);
         assertThat(response).isNotDone();
         applied.advance(9, 5);
         assertThat(response).isCompletedWithValue(AT_FIVE);
@@ -46,7 +46,7 @@ class ReadYourWritesTest {
         Command grant = Command.newBuilder()
                 .setGrantLease(GrantLease.getDefaultInstance())
                 .build();
-        CompletableFuture<CommandResult> response = shown.await(grant, AT_FIVE);
+        CompletableFuture<CommandResult> response = readYourWrites.await(grant, AT_FIVE);
         assertThat(response).isNotDone();
         fresh.complete(null);
         assertThat(response).isCompletedWithValue(AT_FIVE);
@@ -54,15 +54,15 @@ class ReadYourWritesTest {
 
     @Test
     void aLaggingMemberRespondsAnyway() {
-        assertThat(Cluster.get(shown.await(Cluster.put("k", "v"), AT_FIVE))).isEqualTo(AT_FIVE);
+        assertThat(Cluster.get(readYourWrites.await(Cluster.put("k", "v"), AT_FIVE))).isEqualTo(AT_FIVE);
     }
 
     @Test
     void thereIsNoWaitOnTheLeaderOrForAFailedWrite() {
         CommandResult failed =
                 AT_FIVE.toBuilder().setFailure(Failure.getDefaultInstance()).build();
-        assertThat(shown.await(Cluster.put("k", "v"), failed)).isCompletedWithValue(failed);
+        assertThat(readYourWrites.await(Cluster.put("k", "v"), failed)).isCompletedWithValue(failed);
         leads = true;
-        assertThat(shown.await(Cluster.put("k", "v"), AT_FIVE)).isCompletedWithValue(AT_FIVE);
+        assertThat(readYourWrites.await(Cluster.put("k", "v"), AT_FIVE)).isCompletedWithValue(AT_FIVE);
     }
 }

@@ -16,7 +16,7 @@ class UnresponsivePeersTest {
 
     private long second;
     private final List<Long> reconnects = new ArrayList<>();
-    private final UnresponsivePeers silent = new UnresponsivePeers(
+    private final UnresponsivePeers unresponsive = new UnresponsivePeers(
             Duration.ofSeconds(5), () -> Duration.ofSeconds(second).toNanos(), member -> reconnects.add(second));
 
     @Test
@@ -36,7 +36,7 @@ class UnresponsivePeersTest {
     @Test
     void timeDuringWhichNothingWasExpectedDoesNotCount() {
         runUntil(4, now -> "unchanged");
-        silent.retain(Set.of());
+        unresponsive.retain(Set.of());
         second = 100;
 
         runUntil(106, now -> "unchanged");
@@ -46,7 +46,7 @@ class UnresponsivePeersTest {
 
     private void runUntil(long end, LongFunction<Object> progress) {
         for (; second < end; second++) {
-            silent.expecting(MEMBER, progress.apply(second));
+            unresponsive.expecting(MEMBER, progress.apply(second));
         }
     }
 }

@@ -20,26 +20,26 @@ class IncomingSnapshotCleanerTest {
 
     private Path work = Path.of("");
     private long now = -5 * SECOND;
-    private IncomingSnapshotCleaner arriving = new IncomingSnapshotCleaner(Path.of(""), () -> 0);
+    private IncomingSnapshotCleaner cleaner = new IncomingSnapshotCleaner(Path.of(""), () -> 0);
 
     @BeforeEach
     void open() throws IOException {
         work = Files.createDirectories(data.resolve("snapshots-tmp"));
-        arriving = new IncomingSnapshotCleaner(data, () -> now);
+        cleaner = new IncomingSnapshotCleaner(data, () -> now);
     }
 
     @Test
     void anInterruptedTransferIsDeletedWhenTheNextOneBegins() throws IOException {
         receive("snapshot-a", 10);
-        look();
+        poll();
         receive("snapshot-a", 10);
-        look();
+        poll();
         receive("snapshot-b", 10);
-        look();
+        poll();
 
         assertThat(work.resolve("snapshot-a")).doesNotExist();
         receive("snapshot-b", 10);
-        look();
+        poll();
         assertThat(work.resolve("snapshot-b")).exists();
     }
 
@@ -47,11 +47,11 @@ class IncomingSnapshotCleanerTest {
     void ifTwoTransfersGrewTheNextCheckFindsTheActiveOne() throws IOException {
         receive("snapshot-a", 10);
         receive("snapshot-b", 10);
-        look();
+        poll();
         assertThat(Directories.list(work)).hasSize(2);
 
         receive("snapshot-b", 10);
-        look();
+        poll();
 
         assertThat(Directories.list(work)).containsExactly(work.resolve("snapshot-b"));
     }
@@ -59,13 +59,13 @@ class IncomingSnapshotCleanerTest {
     @Test
     void aTransferThatStandsStillIsGivenTheTimeThatRatisGivesIt() throws IOException {
         receive("snapshot-a", 10);
-        look();
+        poll();
         now += 30 * SECOND;
-        look();
+        poll();
         assertThat(work.resolve("snapshot-a")).exists();
 
         now += 30 * SECOND;
-        look();
+        poll();
 
         assertThat(work.resolve("snapshot-a")).doesNotExist();
     }
@@ -74,10 +74,10 @@ class IncomingSnapshotCleanerTest {
     void otherFilesInTheDirectoryAreLeftAlone() throws IOException {
         receive("export-1", 10);
         receive("checkpoint-3_9", 10);
-        look();
+        poll();
         now += 1_000 * SECOND;
         receive("snapshot-a", 10);
-        look();
+        poll();
 
         assertThat(Directories.list(work)).hasSize(3);
     }
@@ -86,13 +86,13 @@ class IncomingSnapshotCleanerTest {
     void aMissingDirectoryIsIgnored() throws IOException {
         Directories.delete(work);
 
-        look();
+        poll();
 
         assertThat(work).doesNotExist();
     }
 
-    private void look() {
-        arriving.cleanUp();
+    private void poll() {
+        cleaner.cleanUp();
         now += 2 * SECOND;
     }
 

@@ -49,7 +49,7 @@ class SnapshotChunksTest {
         }
         List<InstallSnapshotRequestProto> held = new ArrayList<>();
 
-        parts(table).forEachRemaining(held::add);
+        chunks(table).forEachRemaining(held::add);
 
         assertThat(held).hasSize(65);
         Set<byte[]> buffers = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -76,35 +76,35 @@ class SnapshotChunksTest {
         }
 
         Receiver receiver = new Receiver();
-        Queue<InstallSnapshotRequestProto> unanswered = new ArrayDeque<>();
-        SnapshotChunks parts = parts(files.toArray(Path[]::new));
-        while (parts.hasNext()) {
-            unanswered.add(parts.next());
-            if (unanswered.size() > SnapshotChunks.MAX_IN_FLIGHT) {
-                receiver.take(unanswered.remove().getSnapshotChunk());
+        Queue<InstallSnapshotRequestProto> inFlight = new ArrayDeque<>();
+        SnapshotChunks chunks = chunks(files.toArray(Path[]::new));
+        while (chunks.hasNext()) {
+            inFlight.add(chunks.next());
+            if (inFlight.size() > SnapshotChunks.MAX_IN_FLIGHT) {
+                receiver.take(inFlight.remove().getSnapshotChunk());
             }
         }
-        unanswered.forEach(request -> receiver.take(request.getSnapshotChunk()));
+        inFlight.forEach(request -> receiver.take(request.getSnapshotChunk()));
 
         assertThat(receiver.done).isTrue();
         assertThat(receiver.files.keySet()).isEqualTo(content.keySet());
         receiver.files.forEach(
                 (name, file) -> assertThat(file.toByteArray()).as(name).isEqualTo(content.get(name)));
-        assertThat(parts.sentBytes()).isEqualTo(parts.totalBytes());
+        assertThat(chunks.sentBytes()).isEqualTo(chunks.totalBytes());
     }
 
     @Test
     void fileThatHasLostItsEndIsNamed() throws IOException {
         Path file = Files.write(directory.resolve("000001.sst"), new byte[100]);
-        SnapshotChunks parts = parts(file);
+        SnapshotChunks chunks = chunks(file);
         Files.write(file, new byte[99]);
 
-        assertThatThrownBy(parts::next)
+        assertThatThrownBy(chunks::next)
                 .hasRootCauseInstanceOf(EOFException.class)
                 .hasMessageContaining("000001.sst");
     }
 
-    private SnapshotChunks parts(Path... files) {
+    private SnapshotChunks chunks(Path... files) {
         TermIndex position = TermIndex.valueOf(3, 9);
         FileListSnapshotInfo snapshot = new FileListSnapshotInfo(
                 List.of(files).stream().map(file -> new FileInfo(file, null)).toList(), position);

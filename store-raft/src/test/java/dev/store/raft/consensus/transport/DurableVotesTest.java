@@ -21,7 +21,7 @@ class DurableVotesTest {
 
     @Test
     void aVoteIsSentAfterItWasSynced() {
-        response(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), () -> seen.add("forced"));
+        respond(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), () -> seen.add("forced"));
 
         assertThat(seen).containsExactly("forced", "sent");
     }
@@ -32,21 +32,21 @@ class DurableVotesTest {
             throw new IllegalStateException("disk");
         };
 
-        assertThatThrownBy(() -> response(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), broken))
+        assertThatThrownBy(() -> respond(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(true), broken))
                 .hasMessage("disk");
         assertThat(seen).isEmpty();
     }
 
     @Test
     void aRefusalWaitsForNoDisk() {
-        response(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(false), () -> seen.add("forced"));
+        respond(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote(false), () -> seen.add("forced"));
 
         assertThat(seen).containsExactly("sent");
     }
 
-    private <Q, A> void response(MethodDescriptor<Q, A> method, A response, Runnable force) {
+    private <Q, A> void respond(MethodDescriptor<Q, A> method, A respond, Runnable force) {
         ServerCallHandler<Q, A> handler = (call, headers) -> {
-            call.sendMessage(response);
+            call.sendMessage(respond);
             return new Ignored<>();
         };
         ServerCall.Listener<Q> unused =

@@ -82,7 +82,7 @@ class NewestRecordTest {
             throw new AssertionError(problem);
         });
         StoredKeyspace.Observers observers =
-                new StoredKeyspace.Observers(new Silent(), LeaseObserver.NONE, Runnable::run, failure -> {
+                new StoredKeyspace.Observers(new NoOpListener(), LeaseObserver.NONE, Runnable::run, failure -> {
                     throw new AssertionError(failure);
                 });
         keyspace = StoredKeyspace.open(store, observers, cacheBytes);
@@ -160,7 +160,7 @@ class NewestRecordTest {
                 LogBatch.newBuilder().addCommands(command).build());
     }
 
-    private static final class Silent implements AppliedListener {
+    private static final class NoOpListener implements AppliedListener {
         @Override
         public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {}
 

@@ -49,7 +49,7 @@ public final class SmallHeap implements AutoCloseable {
     /** Ids of leases that only the command that removes them refers to. */
     private static final long REVOKED = EntryBudget.LEASES;
 
-    private static final long LAPSED = EntryBudget.LEASES - 1;
+    private static final long EXPIRED = EntryBudget.LEASES - 1;
 
     private final Random random = new Random(1);
     private final StoredKeyspace keyspace;
@@ -123,10 +123,10 @@ public final class SmallHeap implements AutoCloseable {
                         apply(revoke(REVOKED)).getRevokeLease().getDeleted());
             }
             case EXPIRE_LEASES -> {
-                largeValues(VALUES, LAPSED);
+                largeValues(VALUES, EXPIRED);
                 leaseTimeMs += 2_000;
                 Command expire = Command.newBuilder()
-                        .setExpireLeases(ExpireLeases.newBuilder().addLeases(due(LAPSED)))
+                        .setExpireLeases(ExpireLeases.newBuilder().addLeases(due(EXPIRED)))
                         .build();
                 expect(1, apply(expire).getLeases().getLeaseIdsCount());
                 expect(0, apply(delete("large/")).getDelete().getDeleted());
@@ -159,8 +159,8 @@ public final class SmallHeap implements AutoCloseable {
                     .addThen(Commands.rangeOp(prefix("large/1")))
                     .addThen(putOp("read" + i, "value"))));
         }
-        long answered = apply(reads).stream().filter(CommandResult::hasTxn).count();
-        expect(1, answered > 10 && answered < 100 ? 1 : 0);
+        long succeeded = apply(reads).stream().filter(CommandResult::hasTxn).count();
+        expect(1, succeeded > 10 && succeeded < 100 ? 1 : 0);
 
         Txn.Builder deletions = Txn.newBuilder().addThen(putOp("other", "value"));
         for (int i = 0; i < 10; i++) {

@@ -43,7 +43,7 @@ class KeyCountTrackerTest {
             test.applyAll(
                     switch (random.nextInt(8)) {
                         case 0 -> newNeighbours(random);
-                        case 1 -> new Command[] {deletionOfStretch(random)};
+                        case 1 -> new Command[] {deleteRange(random)};
                         default -> fewChanges(random);
                     });
             try (KeyspaceView view = test.keyspace.view()) {
@@ -90,32 +90,32 @@ class KeyCountTrackerTest {
     @Test
     void changesWhileAllKeysAreCountedForTheFirstTimeAreCountedToo() {
         List<Runnable> waiting = new ArrayList<>();
-        KeyCountTracker counted = new KeyCountTracker(store, waiting::add);
+        KeyCountTracker countTracker = new KeyCountTracker(store, waiting::add);
         fill(MANY);
-        counted.counted(MANY);
-        counted.applied(test.keyspace.applied().index(), List.of());
+        countTracker.counted(MANY);
+        countTracker.applied(test.keyspace.applied().index(), List.of());
         test.apply(put("a", "in the first bucket"));
-        counted.applied(test.keyspace.applied().index(), last());
+        countTracker.applied(test.keyspace.applied().index(), last());
         long index = test.keyspace.applied().index();
-        assertThat(counted.at(index)).isNull();
+        assertThat(countTracker.at(index)).isNull();
         waiting.remove(0).run();
-        assertThat(countedAt(counted, index)).isEqualTo(MANY + 1);
+        assertThat(countedAt(countTracker, index)).isEqualTo(MANY + 1);
 
         test.apply(put("b", "in the first bucket"));
-        counted.applied(index + 1, last());
-        assertThat(countedAt(counted, index)).isEqualTo(MANY + 1);
-        assertThat(countedAt(counted, index + 1)).isEqualTo(MANY + 2);
+        countTracker.applied(index + 1, last());
+        assertThat(countedAt(countTracker, index)).isEqualTo(MANY + 1);
+        assertThat(countedAt(countTracker, index + 1)).isEqualTo(MANY + 2);
     }
 
     @Test
     void nothingIsKeptUntilManyKeysWereCounted() {
-        Executor nobody = task -> {
+        Executor unusedExecutor = task -> {
             throw new AssertionError("keys were counted although no reader asked");
         };
-        KeyCountTracker counted = new KeyCountTracker(store, nobody);
-        counted.counted(KeyCountTracker.MIN_SCANNED_KEYS);
-        counted.applied(1, List.of());
-        assertThat(counted.at(1)).isNull();
+        KeyCountTracker countTracker = new KeyCountTracker(store, unusedExecutor);
+        countTracker.counted(KeyCountTracker.MIN_SCANNED_KEYS);
+        countTracker.applied(1, List.of());
+        assertThat(countTracker.at(1)).isNull();
     }
 
     @Test
@@ -136,8 +136,8 @@ class KeyCountTrackerTest {
         return test.events.subList(test.events.size() - 1, test.events.size());
     }
 
-    private long countedAt(KeyCountTracker counted, long index) {
-        KeyCounts counts = counted.at(index);
+    private long countedAt(KeyCountTracker countTracker, long index) {
+        KeyCounts counts = countTracker.at(index);
         assertThat(counts).isNotNull();
         return counts.count(CurrentRecords.EVERYTHING, new CurrentRecords(store.latest())::count);
     }
@@ -184,7 +184,7 @@ class KeyCountTrackerTest {
         return commands.toArray(Command[]::new);
     }
 
-    private Command deletionOfStretch(SplittableRandom random) {
+    private Command deleteRange(SplittableRandom random) {
         String from = name(random.nextInt(MANY));
         String to = name(MANY);
         String end = keys.tailSet(from).stream()

@@ -72,9 +72,9 @@ class PhysicalCompactorTest {
     /** A store that keeps a copy of its state after each write. */
     private record Watched(MemoryStore store, List<MemoryStore> states) implements OrderedStore {
         @Override
-        public void write(WriteBatchBuffer image) {
-            assertThat(image.count()).isLessThan(1_100);
-            store.write(image);
+        public void write(WriteBatchBuffer batch) {
+            assertThat(batch.count()).isLessThan(1_100);
+            store.write(batch);
             states.add(store.copy());
         }
 

@@ -101,7 +101,7 @@ class LockGuardsTest {
     }
 
     @Test
-    void refusalNamesWhoHoldsTheLockNow() {
+    void aRejectionNamesTheCurrentHolder() {
         long token = enter(LockQueue.EXCLUSIVE, "a");
         long next = enter(LockQueue.EXCLUSIVE, "b");
 
@@ -203,25 +203,25 @@ class LockGuardsTest {
         TestKeyspace keyspace = new TestKeyspace(new MemoryStore());
         boolean semaphore = random.nextBoolean();
         LockQueue permits = LockQueue.semaphore(1 + random.nextInt(4));
-        List<Place> places = new ArrayList<>();
+        List<QueuePosition> places = new ArrayList<>();
         for (int step = 0; step < 40; step++) {
             if (places.isEmpty() || random.nextInt(5) > 1) {
                 LockQueue queue = semaphore ? permits : random.nextBoolean() ? LockQueue.EXCLUSIVE : LockQueue.SHARED;
-                places.add(new Place(queue, enter(keyspace, queue, "o", 0)));
+                places.add(new QueuePosition(queue, enter(keyspace, queue, "o", 0)));
             } else {
-                Place place = places.remove(random.nextInt(places.size()));
+                QueuePosition place = places.remove(random.nextInt(places.size()));
                 leave(keyspace, place.queue, place.token);
             }
-            assertThat(holders(keyspace, places.stream().map(Place::token).toList()))
+            assertThat(holders(keyspace, places.stream().map(QueuePosition::token).toList()))
                     .isEqualTo(served(places));
         }
     }
 
-    private record Place(LockQueue queue, long token) {}
+    private record QueuePosition(LockQueue queue, long token) {}
 
-    private static List<Long> served(List<Place> places) {
-        List<Place> served = new ArrayList<>();
-        for (Place place : places) {
+    private static List<Long> served(List<QueuePosition> places) {
+        List<QueuePosition> served = new ArrayList<>();
+        for (QueuePosition place : places) {
             boolean room =
                     switch (place.queue.kind()) {
                         case SEMAPHORE -> served.size() < place.queue.permits();
@@ -233,7 +233,7 @@ class LockGuardsTest {
             }
             served.add(place);
         }
-        return served.stream().map(Place::token).toList();
+        return served.stream().map(QueuePosition::token).toList();
     }
 
     private long enter(LockQueue queue, String owner) {

@@ -26,16 +26,16 @@ public final class ConsulModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        LocalLockState member = new LocalLockState(core);
-        SessionMonitor monitor = new SessionMonitor(core, new SessionInvalidator(core, services, member));
+    public void open(ServerContext context, Ports ports) {
+        LocalLockState lockState = new LocalLockState(context);
+        SessionMonitor monitor = new SessionMonitor(context, new SessionInvalidator(context, services, lockState));
         monitor.start(services);
         ports.http()
                 .add((routes, store) -> routes.addBelow(
                         "/v1/",
                         ConsulKeys.INTERFACE,
                         new ConsulService(
-                                new ConsulBackend(store, core, services), member, monitor, routes(monitor::examine))));
+                                new ConsulBackend(store, context, services), lockState, monitor, routes(monitor::examine))));
     }
 
     /**

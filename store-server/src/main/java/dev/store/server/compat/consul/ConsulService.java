@@ -50,11 +50,11 @@ final class ConsulService implements NonStreamingService {
     private final ConsulBackend backend;
     private final AdapterCalls store;
     private final ConsulRoutes routes;
-    private final LocalLockState member;
+    private final LocalLockState lockState;
     private final SessionMonitor monitor;
 
-    ConsulService(ConsulBackend backend, LocalLockState member, SessionMonitor monitor, ConsulRoutes routes) {
-        this.member = member;
+    ConsulService(ConsulBackend backend, LocalLockState lockState, SessionMonitor monitor, ConsulRoutes routes) {
+        this.lockState = lockState;
         this.monitor = monitor;
         this.backend = backend;
         this.store = backend.calls();
@@ -120,7 +120,7 @@ final class ConsulService implements NonStreamingService {
                     store.clientAddress(context),
                     channel(context, params, calls),
                     backend,
-                    member);
+                    lockState);
             response = dispatch(request, found.route().handler());
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);

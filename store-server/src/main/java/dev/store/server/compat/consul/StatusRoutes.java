@@ -134,7 +134,7 @@ final class StatusRoutes {
         // The route is public, so a caller without a valid credential gets the response without the Raft state.
         return request.backend().permissions(request).handle((permissions, failure) -> {
             if (failure == null && LocalLockState.maySeeCluster(permissions)) {
-                request.member().stats().forEach((section, values) -> stats.withObjectProperty(section)
+                request.lockState().stats().forEach((section, values) -> stats.withObjectProperty(section)
                         .setAll(ConsulJson.object(new TreeMap<>(values))));
             }
             return ConsulResponse.json(json);

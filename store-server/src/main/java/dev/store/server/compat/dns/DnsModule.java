@@ -37,17 +37,17 @@ public final class DnsModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) throws IOException {
-        DnsSettings settings = core.settings().dns();
+    public void open(ServerContext context, Ports ports) throws IOException {
+        DnsSettings settings = context.settings().dns();
         if (settings.listen().isEmpty()) {
             return;
         }
         DnsNameLookup names = new DnsNameLookup(
-                services, () -> DnsMembers.asService(core.replica().info().members()), thread, System::nanoTime);
+                services, () -> DnsMembers.asService(context.replica().info().members()), thread, System::nanoTime);
         DnsZone zone = new DnsZone(
-                names, hosts, core.authorizer(), () -> core.records().reached() >= 0, settings.ttl());
+                names, hosts, context.authorizer(), () -> context.records().reached() >= 0, settings.ttl());
         DnsResponder responder = new DnsResponder(zone, metrics);
-        EventLoopGroup loops = core.threads().eventLoops();
+        EventLoopGroup loops = context.threads().eventLoops();
         UdpSockets udp = new UdpSockets(responder, loops, thread, UdpSockets::interfaceAddresses, System::nanoTime);
         try {
             port = DnsPort.open(settings.listen().get(), responder, loops, udp);

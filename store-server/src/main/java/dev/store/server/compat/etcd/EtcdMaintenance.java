@@ -92,9 +92,9 @@ final class EtcdMaintenance implements BindableService {
         }
         return replica.localCalls().status().thenApply(status -> {
             AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());
-            boolean asked = request.getAlarm() == AlarmType.NONE || request.getAlarm() == AlarmType.NOSPACE;
+            boolean requested = request.getAlarm() == AlarmType.NONE || request.getAlarm() == AlarmType.NOSPACE;
             if (request.getAction() == AlarmAction.GET
-                    && asked
+                    && requested
                     && status.getStorage().getFull()) {
                 response.addAlarms(AlarmMember.newBuilder()
                         .setMemberID(replica.info().memberId())

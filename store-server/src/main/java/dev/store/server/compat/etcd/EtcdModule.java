@@ -45,27 +45,27 @@ public final class EtcdModule implements ServerModule {
     private record Open(EtcdWatch watch, EtcdWaitQueue queue, EtcdElections elections, EtcdMaintenance maintenance) {}
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        Replica replica = core.replica();
-        LimitsSettings limits = core.settings().limits();
+    public void open(ServerContext serverContext, Ports ports) {
+        Replica replica = serverContext.replica();
+        LimitsSettings limits = serverContext.settings().limits();
         EtcdHeaders headers = new EtcdHeaders(replica);
         EtcdContext context = new EtcdContext(
                 replica,
-                core.reads(),
+                serverContext.reads(),
                 headers,
-                new InitialRevision(replica, core.reads()),
+                new InitialRevision(replica, serverContext.reads()),
                 new FeatureLevelBarrier(
-                        new FeatureLevelCheck(replica, core.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
-                core.threads().watches());
+                        new FeatureLevelCheck(replica, serverContext.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
+                serverContext.threads().watches());
         EtcdLeases leases =
-                new EtcdLeases(context, new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()));
+                new EtcdLeases(context, new LeaseAuthorizer(serverContext.replica(), serverContext.reads(), serverContext.authorizer()));
         EtcdWatch watch = new EtcdWatch(
                 context,
                 new WatchLimits(
-                        limits.watchesPerStream(), limits.watchesPerMember(), core.authorizer(), core.quotas()::watch));
+                        limits.watchesPerStream(), limits.watchesPerMember(), serverContext.authorizer(), serverContext.quotas()::watch));
         EtcdWaitQueue queue = new EtcdWaitQueue(context, leases);
-        EtcdElections elections = new EtcdElections(queue, core.quotas());
-        EtcdMaintenance maintenance = new EtcdMaintenance(context, core.snapshots());
+        EtcdElections elections = new EtcdElections(queue, serverContext.quotas());
+        EtcdMaintenance maintenance = new EtcdMaintenance(context, serverContext.snapshots());
         open = new Open(watch, queue, elections, maintenance);
         ServerInterceptor translator = new EtcdInterceptor(() -> replica.info().leader() != null);
         List<BindableService> services = List.of(
@@ -73,16 +73,16 @@ public final class EtcdModule implements ServerModule {
                 watch,
                 leases,
                 maintenance,
-                new EtcdAuth(core.accounts(), core.authorizer(), headers),
+                new EtcdAuth(serverContext.accounts(), serverContext.authorizer(), headers),
                 new EtcdLocks(queue),
                 elections);
-        LoginRenewal renewal = core.accounts().renewal();
-        core.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
+        LoginRenewal renewal = serverContext.accounts().renewal();
+        serverContext.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
             var unused = renewal.renew();
         });
         services.forEach(service -> ports.grpc().add(service.bindService(), translator, new StreamLogins(renewal)));
         EtcdCluster cluster = new EtcdCluster(
-                context, core.threads().timer(), core.settings().tls().mode());
+                context, serverContext.threads().timer(), serverContext.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
         ports.http().add(new EtcdJson(VERSION, CLUSTER_VERSION));
     }

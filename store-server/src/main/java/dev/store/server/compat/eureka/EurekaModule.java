@@ -14,14 +14,14 @@ public final class EurekaModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
+    public void open(ServerContext context, Ports ports) {
         Applications applications = new Applications(services);
-        RecentChanges changes = new RecentChanges(applications, core.threads().background(), System::nanoTime);
+        RecentChanges changes = new RecentChanges(applications, context.threads().background(), System::nanoTime);
         services.addListener(changes);
         ports.http()
                 .add((routes, store) -> routes.addBelow(
                         EurekaService.PATH,
                         "eureka",
-                        new EurekaService(store, applications, changes, core.authorizer(), core.records())));
+                        new EurekaService(store, applications, changes, context.authorizer(), context.records())));
     }
 }

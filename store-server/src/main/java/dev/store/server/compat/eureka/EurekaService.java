@@ -61,7 +61,7 @@ final class EurekaService implements NonStreamingService {
         this.applications = applications;
         this.writes = new EurekaWrites(applications, records, System::currentTimeMillis);
         this.allApplications =
-                new ApplicationListCache(changes::registryVersion, () -> applications.list(shown -> true, 1));
+                new ApplicationListCache(changes::registryVersion, () -> applications.list(instance -> true, 1));
         this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
     }
 
@@ -92,7 +92,7 @@ final class EurekaService implements NonStreamingService {
             case GET_DELTA -> list(context, json, () -> delta.bytes(json));
             case GET_VIP, GET_SECURE_VIP -> {
                 boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
-                Predicate<EurekaInstance> wanted = shown -> shown.hasVip(route.name(), secure);
+                Predicate<EurekaInstance> wanted = instance -> instance.hasVip(route.name(), secure);
                 yield list(context, json, () -> bytes(applications.list(wanted, NO_VERSION), json));
             }
             case GET_BY_ID ->
@@ -107,7 +107,7 @@ final class EurekaService implements NonStreamingService {
     private EurekaInstance byId(String id) {
         return applications
                 .all()
-                .filter(shown -> shown.id().equals(id))
+                .filter(instance -> instance.id().equals(id))
                 .findFirst()
                 .orElseThrow(EurekaException::notFound);
     }
@@ -125,11 +125,11 @@ final class EurekaService implements NonStreamingService {
                 .thenApply(caller -> {
                     List<ResolvedService> found = permitted(context, caller, route.name(), RequiredPermission::read);
                     if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
-                        EurekaInstance shown = Applications.find(found, route.id());
-                        if (shown == null) {
+                        EurekaInstance instance = Applications.find(found, route.id());
+                        if (instance == null) {
                             throw EurekaException.notFound();
                         }
-                        return response(context, bytes(root("instance", shown.json()), json), json);
+                        return response(context, bytes(root("instance", instance.json()), json), json);
                     }
                     Collection<EurekaInstance> instances =
                             Applications.instances(found).values();

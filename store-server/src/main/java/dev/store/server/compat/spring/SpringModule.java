@@ -7,7 +7,7 @@ import dev.store.server.core.module.ServerModule;
 /** The server module that serves Spring Cloud Config's HTTP API. */
 public final class SpringModule implements ServerModule {
     @Override
-    public void open(ServerContext core, Ports ports) {
+    public void open(ServerContext context, Ports ports) {
         CloudPlatform platform = CloudPlatform.detect(System.getenv());
         ports.http()
                 .add((routes, store) ->

@@ -60,33 +60,33 @@ public final class XdsModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
+    public void open(ServerContext serverContext, Ports ports) {
         services.addListener(registry);
         policies.listen(registry);
         HostAddresses addresses = new HostAddresses(names, registry::changed);
-        core.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
-        pollPermissions(core);
+        serverContext.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
+        pollPermissions(serverContext);
         ProxyCertificates proxyCertificates =
-                ProxyCertificates.open(core.settings().tls());
+                ProxyCertificates.open(serverContext.settings().tls());
         if (proxyCertificates != null) {
             proxyCertificates.onChange(() -> registry.changed(ResourceName.SECRETS));
             certificates = proxyCertificates;
         }
         XdsContext context = new XdsContext(
-                core.settings().node().name(),
+                serverContext.settings().node().name(),
                 new XdsResourceCache(services, policies, addresses, outline),
                 registry,
-                new ProxySecrets(proxyCertificates, core.authorizer()),
+                new ProxySecrets(proxyCertificates, serverContext.authorizer()),
                 nacks,
-                new RecordFreshness(core.records()),
-                core.authorizer(),
+                new RecordFreshness(serverContext.records()),
+                serverContext.authorizer(),
                 System::currentTimeMillis,
                 System::nanoTime);
-        ClientSurvey survey = new ClientSurvey(core.replica(), core.members()::channel);
+        ClientSurvey survey = new ClientSurvey(serverContext.replica(), serverContext.members()::channel);
         ports.grpc()
-                .add(new AdsService(context, core.threads().watches()))
+                .add(new AdsService(context, serverContext.threads().watches()))
                 .add(reports)
-                .add(new XdsService(clients, survey, core.authorizer(), core.headers(), core.replica()))
+                .add(new XdsService(clients, survey, serverContext.authorizer(), serverContext.headers(), serverContext.replica()))
                 .addInternal(clients);
     }
 
@@ -94,11 +94,11 @@ public final class XdsModule implements ServerModule {
      * Polls the access table. A client's resources depend on its permissions, which change without any change to
      * services.
      */
-    private void pollPermissions(ServerContext core) {
+    private void pollPermissions(ServerContext serverContext) {
         AtomicReference<AccessTable> seen =
-                new AtomicReference<>(core.authorizer().table());
-        core.threads().every(PERMISSION_POLL_INTERVAL, "xDS client permissions", () -> {
-            AccessTable now = core.authorizer().table();
+                new AtomicReference<>(serverContext.authorizer().table());
+        serverContext.threads().every(PERMISSION_POLL_INTERVAL, "xDS client permissions", () -> {
+            AccessTable now = serverContext.authorizer().table();
             if (seen.getAndSet(now) != now) {
                 registry.replaced();
             }

@@ -85,25 +85,25 @@ public final class Accounts {
      * @param plan adds the writes to the draft, or throws; may be called several times
      */
     public CompletableFuture<AccountChangeResult> change(Caller caller, Consumer<AccountDraft> plan) {
-        ContextPropagator steps = new ContextPropagator();
+        ContextPropagator propagator = new ContextPropagator();
         return OptimisticRetry.run(
                 1 + ATTEMPTS,
-                steps.wrap((Integer number) -> attempt(caller, plan))::apply,
+                propagator.wrap((Integer number) -> attempt(caller, plan))::apply,
                 () -> new StoreException(
                         ErrorCode.OVERLOADED,
                         "too many concurrent changes to the same user, role or token; try again"));
     }
 
     private CompletableFuture<Optional<AccountChangeResult>> attempt(Caller caller, Consumer<AccountDraft> plan) {
-        ContextPropagator steps = new ContextPropagator();
+        ContextPropagator propagator = new ContextPropagator();
         return reads.large(ReadOptions.getDefaultInstance(), view -> {
                     AccountDraft draft = new AccountDraft(view, caller);
                     plan.accept(draft);
                     return new Planned(draft.command(), draft.hasChanges() ? null : unchanged(draft));
                 })
-                .thenCompose(steps.wrap(planned -> planned.known == null
+                .thenCompose(propagator.wrap(planned -> planned.known == null
                         ? awaitFeatureLevel(LEVEL_POLLS)
-                                .thenCompose(steps.wrap(known -> records.commit(planned.command)))
+                                .thenCompose(propagator.wrap(known -> records.commit(planned.command)))
                         : CompletableFuture.completedFuture(planned.known)))
                 .thenApply(result -> result.getTxn().getSucceeded()
                         ? Optional.of(new AccountChangeResult(result.getRevision(), shown(result.getTxn())))
@@ -142,11 +142,11 @@ public final class Accounts {
      * Waits until all members support access control, because older members would not enforce it. In a new cluster it
      * takes a moment until all versions are known.
      */
-    private CompletableFuture<?> awaitFeatureLevel(int looks) {
+    private CompletableFuture<?> awaitFeatureLevel(int polls) {
         if (replica.featureLevel() >= FeatureLevel.ACCESS) {
             return CompletableFuture.completedFuture(null);
         }
-        if (looks == 0) {
+        if (polls == 0) {
             throw new StoreException(
                     ErrorCode.NOT_READY,
                     "some members do not support access control (expected: all members upgraded to this"
@@ -154,6 +154,6 @@ public final class Accounts {
         }
         // A new feature level takes effect with the next log entry, and an idle cluster writes none.
         return records.commit(RecordCommand.by(JOB).build())
-                .thenComposeAsync(done -> awaitFeatureLevel(looks - 1), LATER);
+                .thenComposeAsync(done -> awaitFeatureLevel(polls - 1), LATER);
     }
 }

@@ -96,10 +96,10 @@ public final class Logins {
             throw wrongCredentials();
         }
         throttle.begin(user, address);
-        ContextPropagator steps = new ContextPropagator();
+        ContextPropagator propagator = new ContextPropagator();
         return accounts.read(view -> passwordHash(view, user)).thenCompose(stored -> accounts.passwords()
                 .verify(user, password, stored)
-                .thenCompose(steps.wrap(right -> {
+                .thenCompose(propagator.wrap(right -> {
                     if (!right) {
                         throttle.wrong(user, address);
                         throw wrongCredentials();

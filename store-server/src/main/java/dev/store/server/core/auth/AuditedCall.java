@@ -41,7 +41,7 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
     private final Authorizer authorizer;
     private final Authorizer.AuditRecorder recorder;
     private final Caller caller;
-    private final MethodPermission<? super Q> rule;
+    private final MethodPermission<? super Q> methodPermission;
 
     /** The request, from its arrival until its result is recorded. */
     private final AtomicReference<@Nullable Q> pending = new AtomicReference<>();
@@ -53,18 +53,18 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
             Authorizer authorizer,
             Authorizer.AuditRecorder recorder,
             Caller caller,
-            MethodPermission<? super Q> rule) {
+            MethodPermission<? super Q> methodPermission) {
         super(call);
         this.authorizer = authorizer;
         this.recorder = recorder;
         this.caller = caller;
-        this.rule = rule;
+        this.methodPermission = methodPermission;
     }
 
     /** Wraps a handler so that its calls are recorded, if the audit log wants calls under this rule. */
     public static <Q extends Message, A> ServerCallHandler<Q, A> handler(
-            Authorizer authorizer, MethodPermission<? super Q> rule, Caller caller, ServerCallHandler<Q, A> served) {
-        Authorizer.AuditRecorder recorder = authorizer.recorder(rule);
+            Authorizer authorizer, MethodPermission<? super Q> methodPermission, Caller caller, ServerCallHandler<Q, A> served) {
+        Authorizer.AuditRecorder recorder = authorizer.recorder(methodPermission);
         if (recorder == null) {
             return served;
         }
@@ -72,7 +72,7 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
             if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
                 return served.startCall(call, headers);
             }
-            AuditedCall<Q, A> recorded = new AuditedCall<>(call, authorizer, recorder, caller, rule);
+            AuditedCall<Q, A> recorded = new AuditedCall<>(call, authorizer, recorder, caller, methodPermission);
             return recorded.listen(served.startCall(recorded, headers));
         };
     }
@@ -102,7 +102,7 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
     @Override
     public void sendMessage(A message) {
         revision = Math.max(revision, revisionOf(message));
-        if (rule.auditCategory() == MethodPermission.AuditCategory.ADMIN_ACTION) {
+        if (methodPermission.auditCategory() == MethodPermission.AuditCategory.ADMIN_ACTION) {
             recordSuccess();
         }
         super.sendMessage(message);
@@ -121,8 +121,8 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
     private void recordSuccess() {
         Q request = pending.getAndSet(null);
         if (request != null && !isRead(request)) {
-            Caller principal = rule.isLogin() ? caller.as(claimedUser(request), 0) : caller;
-            recorder.done(principal, rule.auditCategory(), method(), request, revision);
+            Caller principal = methodPermission.isLogin() ? caller.as(claimedUser(request), 0) : caller;
+            recorder.done(principal, methodPermission.auditCategory(), method(), request, revision);
         }
     }
 
@@ -132,7 +132,7 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
             return;
         }
         StoreException error = GrpcErrors.fromStatus(status, trailers, null);
-        if (rule.isLogin()) {
+        if (methodPermission.isLogin()) {
             // A name that is not a user may be a password typed into the wrong field.
             String user = claimedUser(request);
             Caller claimed = authorizer.table().users().containsKey(user) ? caller.as(user, 0) : caller;
@@ -149,18 +149,18 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
         boolean denied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
         boolean definite = !INTERRUPTED.contains(code) || error.code().outcome() == ErrorCode.Outcome.DEFINITE;
         if (!denied
-                && (rule.auditCategory() == MethodPermission.AuditCategory.ADMIN_ACTION
+                && (methodPermission.auditCategory() == MethodPermission.AuditCategory.ADMIN_ACTION
                         || (!definite && !isRead(request)))) {
             // Only the code is recorded, because a message may quote stored values.
             String reason = error.code().grpcCode() == code ? error.code().name() : code.name();
-            recorder.failed(caller, rule.auditCategory(), method(), request, reason, definite);
+            recorder.failed(caller, methodPermission.auditCategory(), method(), request, reason, definite);
         }
     }
 
     /** Whether a request to a method that can write only reads, such as a transaction without writes. */
     private boolean isRead(Q request) {
-        return rule.auditCategory() == MethodPermission.AuditCategory.WRITE
-                && rule.reads().test(request);
+        return methodPermission.auditCategory() == MethodPermission.AuditCategory.WRITE
+                && methodPermission.reads().test(request);
     }
 
     /** The user that a request with a password names. Store's protocol calls the field {@code user}, and etcd's {@code name}. */

@@ -31,7 +31,7 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
     private static final Metadata NONE = new Metadata();
 
     private final Authorizer authorizer;
-    private final MethodPermission<? super Q> rule;
+    private final MethodPermission<? super Q> permission;
     private final CallerResolver callers;
     private final ResponseCheck responses;
     private final ResponseSide responseSide;
@@ -79,7 +79,7 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
 
     private AuthorizedCall(Authorizer authorizer, AuthorizedMethod<Q> method, ServerCall<Q, A> call, Metadata headers) {
         this.authorizer = authorizer;
-        this.rule = method.rule();
+        this.permission = method.permission();
         this.callers = method.callers();
         this.responses = method.responses();
         this.headers = headers;
@@ -111,10 +111,10 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
      */
     private Caller authenticated(ServerCall<Q, A> call) {
         CallerResolver.Authenticated found =
-                rule.isLogin() ? callers.withoutCredential(call, headers) : callers.of(authorizer, call, headers);
+                permission.isLogin() ? callers.withoutCredential(call, headers) : callers.of(authorizer, call, headers);
         callerState = new CallerState(found.caller(), new Reauthorizer(authorizer, found));
         AccessTable table = authorizer.table();
-        if (table.mode() != AccessMode.ACCESS_MODE_OFF && !hasOneRequest() && !rule.isPublic()) {
+        if (table.mode() != AccessMode.ACCESS_MODE_OFF && !hasOneRequest() && !permission.isPublic()) {
             try {
                 Authorizer.granted(table, found.caller()).requireAny();
             } catch (StoreException e) {
@@ -238,10 +238,10 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
         admittedWith = permissions;
         try {
             by.reauthorizer.requireValidCredential();
-            demand(permissions, by.caller, request);
+            require(permissions, by.caller, request);
         } catch (StoreException e) {
             boolean enforced = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
-            if (enforced && last && rule.deniesPerRequest() && e.code() == ErrorCode.PERMISSION_DENIED) {
+            if (enforced && last && permission.deniesPerRequest() && e.code() == ErrorCode.PERMISSION_DENIED) {
                 // The service rejects this request inside the stream, which stays open.
                 authorizer.reportDenial(caller(), method(), e, true);
             } else {
@@ -251,8 +251,8 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
         return request;
     }
 
-    private void demand(PermissionSet permissions, Caller caller, Q request) {
-        Authorizer.check(rule, permissions, callers.of(caller, request), request);
+    private void require(PermissionSet permissions, Caller caller, Q request) {
+        Authorizer.check(permission, permissions, callers.of(caller, request), request);
     }
 
     /** Throws the failure, unless it is a denial in {@code observe} mode. */
@@ -276,7 +276,7 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
     }
 
     private void pass(Q request) {
-        returnsData = rule.reads().test(request);
+        returnsData = permission.reads().test(request);
         if (hasOneRequest()) {
             singleRequest = request;
         }
@@ -332,7 +332,7 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
             if (returnsData) {
                 Q request = singleRequest;
                 by.reauthorizer.reauthorize(
-                        table, request == null ? null : () -> demand(permissions, by.caller, request));
+                        table, request == null ? null : () -> require(permissions, by.caller, request));
             }
             responses.check(response, permissions, namespace);
         } catch (StoreException e) {

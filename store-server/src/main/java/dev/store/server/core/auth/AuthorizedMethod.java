@@ -3,9 +3,9 @@ package dev.store.server.core.auth;
 /**
  * The checks that authorize the calls of one gRPC method.
  *
- * @param rule checks each request
+ * @param permission checks each request
  * @param callers identifies the caller
  * @param responses checks each response
  * @param <Q> the request type
  */
-public record AuthorizedMethod<Q>(MethodPermission<? super Q> rule, CallerResolver callers, ResponseCheck responses) {}
+public record AuthorizedMethod<Q>(MethodPermission<? super Q> permission, CallerResolver callers, ResponseCheck responses) {}

@@ -162,9 +162,9 @@ public final class Authorizer {
 
     /** The audit recorder for requests under a rule; null if they are not recorded. */
     @Nullable
-    AuditRecorder recorder(MethodPermission<?> rule) {
+    AuditRecorder recorder(MethodPermission<?> permission) {
         AuditRecorder by = recorder;
-        return by != null && by.wants(rule.auditCategory()) ? by : null;
+        return by != null && by.wants(permission.auditCategory()) ? by : null;
     }
 
     /** This member's current table of users and permissions. */
@@ -190,9 +190,9 @@ public final class Authorizer {
      * Checks a permission for data that the request does not name, and fails the call without it. In {@code observe} mode the
      * denial is only reported.
      */
-    public void require(Caller caller, String method, RequiredPermission demand) {
+    public void require(Caller caller, String method, RequiredPermission required) {
         AccessTable table = table();
-        StoreException denial = denial(table, caller, demand);
+        StoreException denial = denial(table, caller, required);
         if (denial != null) {
             deny(table, caller, method, denial);
         }
@@ -208,12 +208,12 @@ public final class Authorizer {
     }
 
     /** The error for a missing permission; null if the caller has the permission, or if access control is off. */
-    static @Nullable StoreException denial(AccessTable table, Caller caller, RequiredPermission demand) {
+    static @Nullable StoreException denial(AccessTable table, Caller caller, RequiredPermission required) {
         if (table.mode() == AccessMode.ACCESS_MODE_OFF) {
             return null;
         }
         try {
-            granted(table, caller).require(demand);
+            granted(table, caller).require(required);
             return null;
         } catch (StoreException e) {
             return e;
@@ -288,9 +288,9 @@ public final class Authorizer {
     }
 
     /** Fails, in any mode, if the caller lacks a permission that the rule requires, or if the rule checks none. */
-    static <Q> void check(MethodPermission<Q> rule, PermissionSet granted, Caller caller, Q request) {
+    static <Q> void check(MethodPermission<Q> permission, PermissionSet granted, Caller caller, Q request) {
         PermissionSet permissions = granted.forOneRequest();
-        rule.check().check(permissions, caller, request);
+        permission.check().check(permissions, caller, request);
         permissions.failUnlessChecked();
     }
 
@@ -303,8 +303,8 @@ public final class Authorizer {
      * @param what the name of the operation, for reports of denials
      */
     public CompletableFuture<Caller> authorize(
-            Metadata headers, @Nullable String certificate, Caller from, String what, RequiredPermission demand) {
-        return authorize(headers, certificate, from, what, (permissions, caller) -> permissions.require(demand));
+            Metadata headers, @Nullable String certificate, Caller from, String what, RequiredPermission required) {
+        return authorize(headers, certificate, from, what, (permissions, caller) -> permissions.require(required));
     }
 
     /**

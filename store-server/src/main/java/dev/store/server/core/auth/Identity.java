@@ -9,9 +9,9 @@ import java.util.List;
  *
  * @param principal a user, a service token, an identity of a provider, or empty for an anonymous caller
  * @param credential the id of the stored token that was presented; 0 for none
- * @param proof mapped roles and expiry of a JWT or certificate
+ * @param claims mapped roles and expiry of a JWT or certificate
  */
-public record Identity(String principal, long credential, AuthClaims proof) {
+public record Identity(String principal, long credential, AuthClaims claims) {
     /** A caller that presented no credential. */
     public static final Identity ANONYMOUS = new Identity("", 0, 0);
 
@@ -22,11 +22,11 @@ public record Identity(String principal, long credential, AuthClaims proof) {
 
     /** When the JWT or certificate expires, in ms since 1970; 0 if there is neither. */
     public long expiresAtMs() {
-        return proof.expiresAtMs();
+        return claims.expiresAtMs();
     }
 
     /** The given call, made by this identity. */
     public Caller of(Caller call) {
-        return call.as(principal, credential, proof);
+        return call.as(principal, credential, claims);
     }
 }

@@ -55,7 +55,7 @@ public final class LeaseAuthorizer {
 
     /** Fails unless the caller may perform an operation on a lease. */
     private interface Check {
-        void demand(LeaseAccess access, LeaseState lease);
+        void require(LeaseAccess access, LeaseState lease);
     }
 
     /**
@@ -122,7 +122,7 @@ public final class LeaseAuthorizer {
                 .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
                 .map(key -> RequiredPermission.read(
                         AccessKind.ACCESS_KIND_KEYS, namespace, NameRange.of(ScopedKey.key(key))))
-                .filter(demand -> !permissions.allows(demand))
+                .filter(require -> !permissions.allows(require))
                 .findFirst()
                 .ifPresent(missing -> authorizer.require(caller, method, missing));
     }
@@ -168,7 +168,7 @@ public final class LeaseAuthorizer {
             LeaseState lease = find(caller, id).orElse(null);
             if (lease != null && !access.owns(lease)) {
                 try {
-                    check.demand(access, lease);
+                    check.require(access, lease);
                 } catch (StoreException e) {
                     if (e.code() != ErrorCode.PERMISSION_DENIED) {
                         throw e;

@@ -21,7 +21,7 @@ final class MessageTypes {
                 : ofPrototype(method.getRequestMarshaller());
     }
 
-    static Descriptor response(MethodDescriptor<?, ?> method) {
+    static Descriptor responseType(MethodDescriptor<?, ?> method) {
         return method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
                 ? schema.getMethodDescriptor().getOutputType()
                 : ofPrototype(method.getResponseMarshaller());

@@ -113,9 +113,9 @@ public record MethodPermission<Q>(
 
     /** The rule of a method that needs a cluster-wide permission, on the cluster or on access control. */
     public static <Q> MethodPermission<Q> of(AccessKind kind, AccessAction action) {
-        RequiredPermission demand = RequiredPermission.of(kind, action);
+        RequiredPermission required = RequiredPermission.of(kind, action);
         return new MethodPermission<>(
-                (permissions, caller, request) -> permissions.require(demand),
+                (permissions, caller, request) -> permissions.require(required),
                 request -> action == AccessAction.ACCESS_ACTION_READ,
                 false,
                 action == AccessAction.ACCESS_ACTION_READ ? AuditCategory.NEVER : AuditCategory.ADMIN_ACTION);
@@ -148,9 +148,9 @@ public record MethodPermission<Q>(
 
     /** The rule of a method that needs the {@code manage} permission on a range of names. */
     public static <Q> MethodPermission<Q> manage(AccessKind kind, Function<? super Q, NameRange> names) {
-        MethodPermission<Q> rule = writes((permissions, caller, request) ->
+        MethodPermission<Q> permission = writes((permissions, caller, request) ->
                 permissions.require(RequiredPermission.manage(kind, caller.namespace(), names.apply(request))));
-        return rule.asAdminAction();
+        return permission.asAdminAction();
     }
 
     /** Returns this rule for a method whose responses contain stored data, whichever permission it requires. */

@@ -30,10 +30,10 @@ public final class ReadFilter {
     }
 
     /** Whether data that needs this permission may be sent. */
-    public boolean allows(RequiredPermission demand) {
+    public boolean allows(RequiredPermission required) {
         AccessTable table = authorizer.table();
         if (table.mode() == AccessMode.ACCESS_MODE_OFF
-                || Authorizer.granted(table, caller).allows(demand)) {
+                || Authorizer.granted(table, caller).allows(required)) {
             return true;
         }
         boolean enforced = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
@@ -41,8 +41,8 @@ public final class ReadFilter {
             reportedFor = table;
             reported.clear();
         }
-        if (reported.size() < MAX_REPORTS && reported.add(demand)) {
-            StoreException denial = Authorizer.denial(table, caller, demand);
+        if (reported.size() < MAX_REPORTS && reported.add(required)) {
+            StoreException denial = Authorizer.denial(table, caller, required);
             if (denial != null) {
                 authorizer.reportDenial(caller, method, denial, enforced);
             }

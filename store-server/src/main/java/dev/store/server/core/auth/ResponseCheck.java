@@ -82,13 +82,13 @@ public final class ResponseCheck {
         }
     }
 
-    ResponseCheck(Descriptor response) {
-        root = node(response, new HashMap<>());
+    ResponseCheck(Descriptor checkResponse) {
+        root = node(checkResponse, new HashMap<>());
     }
 
     /** Creates the check for a generated method descriptor. */
     public static ResponseCheck of(MethodDescriptor<?, ?> method) {
-        return new ResponseCheck(MessageTypes.response(method));
+        return new ResponseCheck(MessageTypes.responseType(method));
     }
 
     private Node node(Descriptor message, Map<Descriptor, Node> built) {
@@ -128,13 +128,13 @@ public final class ResponseCheck {
     /**
      * Fails with {@code PERMISSION_DENIED} if the response holds a record that the caller may not read.
      *
-     * @param response a message, its serialized form, or an {@link EncodedResponse}
+     * @param checkResponse a message, its serialized form, or an {@link EncodedResponse}
      */
-    void check(Object response, PermissionSet permissions, String namespace) {
-        if (response instanceof EncodedResponse encoded) {
+    void check(Object checkResponse, PermissionSet permissions, String namespace) {
+        if (checkResponse instanceof EncodedResponse encoded) {
             check(encoded.data(), permissions, Objects.requireNonNullElse(encoded.namespace(), namespace));
         } else if (!readsEverything(permissions, namespace)) {
-            new Scan(permissions, namespace).response(response);
+            new Scan(permissions, namespace).checkResponse(checkResponse);
         }
     }
 
@@ -157,13 +157,13 @@ public final class ResponseCheck {
             this.namespace = namespace;
         }
 
-        void response(Object response) {
-            if (response instanceof Message message) {
+        void checkResponse(Object checkResponse) {
+            if (checkResponse instanceof Message message) {
                 message(root, message);
                 return;
             }
             try {
-                serialized(root, ((ByteString) response).newCodedInput());
+                serialized(root, ((ByteString) checkResponse).newCodedInput());
             } catch (IOException e) {
                 throw new UncheckedIOException("a response is not a valid message", e);
             }
@@ -177,7 +177,7 @@ public final class ResponseCheck {
                     Object value = message.getField(node.fields().get(i));
                     parts[i] = value instanceof String text ? ByteString.copyFromUtf8(text) : (ByteString) value;
                 }
-                demandRead(type, parts);
+                requireRead(type, parts);
                 return;
             }
             for (int i = 0; i < node.fields().size(); i++) {
@@ -210,11 +210,11 @@ public final class ResponseCheck {
                 }
             }
             if (type != null) {
-                demandRead(type, parts);
+                requireRead(type, parts);
             }
         }
 
-        private void demandRead(RecordType type, ByteString[] parts) {
+        private void requireRead(RecordType type, ByteString[] parts) {
             ByteString name = type.prefix().concat(parts[0]);
             for (int i = 1; i < parts.length; i++) {
                 name = name.concat(SLASH).concat(parts[i]);

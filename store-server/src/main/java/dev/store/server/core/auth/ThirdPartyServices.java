@@ -12,19 +12,19 @@ public final class ThirdPartyServices {
      * Wraps a service so that its calls are authorized.
      *
      * @param via the interface that it belongs to, see {@link dev.store.raft.Caller}
-     * @param rule the rule for all its methods
+     * @param methodPermission the rule for all its methods
      */
     public static ServerServiceDefinition authorized(
-            ServerServiceDefinition service, String via, MethodPermission<Message> rule) {
+            ServerServiceDefinition service, String via, MethodPermission<Message> methodPermission) {
         ServerServiceDefinition.Builder authorized = ServerServiceDefinition.builder(service.getServiceDescriptor());
-        service.getMethods().forEach(method -> authorized.addMethod(authorized(messages(method), via, rule)));
+        service.getMethods().forEach(method -> authorized.addMethod(authorized(messages(method), via, methodPermission)));
         return authorized.build();
     }
 
     private static <A> ServerMethodDefinition<Message, A> authorized(
-            ServerMethodDefinition<Message, A> method, String via, MethodPermission<Message> rule) {
+            ServerMethodDefinition<Message, A> method, String via, MethodPermission<Message> methodPermission) {
         AuthorizedMethod<Message> authorized = new AuthorizedMethod<>(
-                rule,
+                methodPermission,
                 CallerResolver.of(method.getMethodDescriptor(), via),
                 ResponseCheck.of(method.getMethodDescriptor()));
         return method.withServerCallHandler(new AuthorizedHandler<>((call, headers) -> AuthorizedCall.start(

@@ -96,8 +96,8 @@ public final class AdapterCalls implements AutoCloseable {
      * Checks a permission for an operation that makes no gRPC call. Completes with the caller, or fails with the
      * denial.
      */
-    public CompletableFuture<Caller> authorize(ServiceRequestContext request, RequiredPermission demand) {
-        return authorize(request, (permissions, caller) -> permissions.require(demand));
+    public CompletableFuture<Caller> authorize(ServiceRequestContext request, RequiredPermission required) {
+        return authorize(request, (permissions, caller) -> permissions.require(required));
     }
 
     /**

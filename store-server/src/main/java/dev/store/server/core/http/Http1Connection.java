@@ -43,7 +43,7 @@ final class Http1Connection extends ChannelDuplexHandler {
     private static final Duration HALF_CLOSED_TIMEOUT = Duration.ofSeconds(15);
 
     /** The versions of the requests whose responses have not begun, oldest first. */
-    private final Queue<HttpVersion> unanswered = new ArrayDeque<>();
+    private final Queue<HttpVersion> awaitingResponse = new ArrayDeque<>();
 
     /** The number of responses that have begun and have not completely reached the socket. */
     private int writing;
@@ -77,7 +77,7 @@ final class Http1Connection extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof HttpRequest request) {
-            unanswered.add(request.protocolVersion());
+            awaitingResponse.add(request.protocolVersion());
             readingRequest = true;
         }
         if (message instanceof LastHttpContent) {
@@ -149,7 +149,7 @@ final class Http1Connection extends ChannelDuplexHandler {
 
     private void begin(HttpResponse response) {
         writing++;
-        if (HttpVersion.HTTP_1_0.equals(unanswered.poll()) && HttpUtil.isTransferEncodingChunked(response)) {
+        if (HttpVersion.HTTP_1_0.equals(awaitingResponse.poll()) && HttpUtil.isTransferEncodingChunked(response)) {
             HttpUtil.setTransferEncodingChunked(response, false);
             closeAfterResponse = true;
         }
@@ -160,7 +160,7 @@ final class Http1Connection extends ChannelDuplexHandler {
     }
 
     private boolean isIdle() {
-        return unanswered.isEmpty() && writing == 0;
+        return awaitingResponse.isEmpty() && writing == 0;
     }
 
     private static void close(ChannelHandlerContext context) {

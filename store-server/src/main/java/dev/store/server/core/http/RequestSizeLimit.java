@@ -35,7 +35,7 @@ final class RequestSizeLimit extends SimpleDecoratingHttpService {
             context.setMaxRequestLength(maxBytes);
             return unwrap().serve(context, request);
         }
-        request.subscribe(new Dropping());
+        request.subscribe(new DiscardingSubscriber());
         return HttpResponse.of(request.whenComplete()
                 .thenApply(done -> HttpResponse.of(
                         HttpStatus.REQUEST_ENTITY_TOO_LARGE,
@@ -43,7 +43,7 @@ final class RequestSizeLimit extends SimpleDecoratingHttpService {
                         "request: " + length + " bytes (expected: at most " + maxBytes + ")")));
     }
 
-    private static final class Dropping implements Subscriber<HttpObject> {
+    private static final class DiscardingSubscriber implements Subscriber<HttpObject> {
         @Override
         public void onSubscribe(Subscription subscription) {
             subscription.request(Long.MAX_VALUE);

@@ -36,10 +36,10 @@ public final class Routes {
 
     /** Adds a path that needs a cluster-wide permission. */
     public Routes add(String path, AccessKind kind, AccessAction action, HttpService service) {
-        RequiredPermission demand = RequiredPermission.of(kind, action);
+        RequiredPermission required = RequiredPermission.of(kind, action);
         return add(
                 path,
-                (context, request) -> HttpResponse.of(calls.authorize(context, demand)
+                (context, request) -> HttpResponse.of(calls.authorize(context, required)
                         .handle((caller, failure) -> failure == null
                                 ? served(service, context, request)
                                 : HttpErrors.response(GrpcErrors.toGrpc(failure).getStatus()))));

@@ -68,7 +68,7 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
     private final class CountedCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         private volatile ServerCall.@Nullable Listener<Q> listener;
         private volatile boolean waits;
-        private volatile boolean asked;
+        private volatile boolean requested;
         private volatile boolean ended;
         // Guarded by this.
         private final ArrayDeque<ResponseMemory.Reservation> held = new ArrayDeque<>(0);
@@ -210,10 +210,10 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
             if (memory.hasRoom() || !memory.isCrowded()) {
                 return true;
             }
-            if (!asked) {
-                asked = true;
+            if (!requested) {
+                requested = true;
                 var unused = memory.awaitRoom(timeout).whenComplete((room, failure) -> {
-                    asked = false;
+                    requested = false;
                     ServerCall.Listener<Q> told = listener;
                     if (told != null && !ended) {
                         told.onReady();

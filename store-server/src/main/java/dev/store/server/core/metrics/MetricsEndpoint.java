@@ -29,7 +29,7 @@ public final class MetricsEndpoint implements HttpAdapter {
     private final Replica replica;
     private final NodeStatusReporter node;
     private final CallMetrics calls;
-    private final DenialMetrics refusals = new DenialMetrics();
+    private final DenialMetrics denials = new DenialMetrics();
     private final List<MetricsSource> more;
     private @Nullable List<MetricsSource> parts;
     private @Nullable CompletableFuture<byte[]> inFlight;
@@ -50,7 +50,7 @@ public final class MetricsEndpoint implements HttpAdapter {
         this.node = node;
         this.calls = calls;
         this.more = more;
-        authorizer.add(refusals);
+        authorizer.add(denials);
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class MetricsEndpoint implements HttpAdapter {
     private synchronized List<MetricsSource> parts() {
         if (parts == null) {
             parts = new ArrayList<>(List.of(
-                    new MemberMetrics(replica, node), new CallMetricsSource(calls), refusals, new JvmMetricsSource()));
+                    new MemberMetrics(replica, node), new CallMetricsSource(calls), denials, new JvmMetricsSource()));
             parts.addAll(more);
         }
         return parts;

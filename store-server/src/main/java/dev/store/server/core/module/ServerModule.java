@@ -29,7 +29,7 @@ public interface ServerModule {
      *
      * @throws IOException if the module cannot open an explicitly configured port of its own
      */
-    void open(ServerContext core, Ports ports) throws IOException;
+    void open(ServerContext context, Ports ports) throws IOException;
 
     /**
      * The memory that the module holds for replicated data, apart from its views. It is the same on all members. Called

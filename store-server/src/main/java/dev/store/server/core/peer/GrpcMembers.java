@@ -110,7 +110,7 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
 
     private Peer peer(String clientEndpoint) {
         Peer peer = peers.computeIfAbsent(clientEndpoint, this::connect);
-        peer.redial.beforeCall();
+        peer.reconnectPolicy.beforeCall();
         return peer;
     }
 
@@ -140,5 +140,5 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
         return (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
     }
 
-    private record Peer(ManagedChannel channel, RemoteMember calls, ReconnectPolicy redial) {}
+    private record Peer(ManagedChannel channel, RemoteMember calls, ReconnectPolicy reconnectPolicy) {}
 }

@@ -46,7 +46,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(20);
 
     private final List<RecordView> views;
-    private final RecordMemoryLimit room;
+    private final RecordMemoryLimit memoryLimit;
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
 
@@ -81,7 +81,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
      */
     public RecordFeed(List<RecordView> views, Consumer<Throwable> onFailure) {
         this.views = List.copyOf(views);
-        this.room = new RecordMemoryLimit(this.views);
+        this.memoryLimit = new RecordMemoryLimit(this.views);
         this.onFailure = onFailure;
         this.thread = new Thread(this::run, "store-views");
         thread.setDaemon(true);
@@ -102,12 +102,12 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
 
     /** The error for a command that adds records for which the views have no memory; empty if it may be proposed. */
     Optional<StoreException> rejection(Command command) {
-        return room.rejection(command);
+        return memoryLimit.rejection(command);
     }
 
     /** Sets the check for whether the member's overall memory budget is full. */
     public void setOverallBudget(BooleanSupplier full) {
-        room.setOverallBudget(full);
+        memoryLimit.setOverallBudget(full);
     }
 
     /** The revision that all views have reached; -1 before the first load. */

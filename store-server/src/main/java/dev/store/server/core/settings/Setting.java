@@ -7,11 +7,11 @@ import java.util.Locale;
  * docs/reference/settings.md, validation and error messages are all derived from it.
  *
  * @param name the dotted name, as in the file and after {@code --}
- * @param kind its type and bounds
+ * @param type its type and bounds
  * @param defaultText the default value; empty if the default is derived from other settings
  * @param meaning a short description, which does not repeat the type or bounds
  */
-public record Setting<T>(String name, SettingType<T> kind, String defaultText, String meaning) {
+public record Setting<T>(String name, SettingType<T> type, String defaultText, String meaning) {
     /** The name of the environment variable that sets it. */
     public String environmentName() {
         return "STORE_" + name.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);

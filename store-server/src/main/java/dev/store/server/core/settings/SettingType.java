@@ -105,14 +105,14 @@ public record SettingType<T>(
     }
 
     /** A value that may be empty, for example because the default is derived from other settings. */
-    public static <T> SettingType<Optional<T>> optional(SettingType<T> kind) {
+    public static <T> SettingType<Optional<T>> optional(SettingType<T> type) {
         return new SettingType<>(
                 "text",
                 text -> text.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(kind.parser().apply(text)),
-                value -> value.filter(kind.allowed().negate()).isEmpty(),
-                kind.range(),
+                        : Optional.of(type.parser().apply(text)),
+                value -> value.filter(type.allowed().negate()).isEmpty(),
+                type.range(),
                 false);
     }
 

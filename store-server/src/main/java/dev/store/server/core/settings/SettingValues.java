@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 public final class SettingValues {
     private final SettingsCatalog catalog;
     private final Map<String, RawValue> given;
-    private final SettingsErrors problems;
+    private final SettingsErrors errors;
     private boolean allValid = true;
 
-    public SettingValues(SettingsCatalog catalog, Map<String, RawValue> given, SettingsErrors problems) {
+    public SettingValues(SettingsCatalog catalog, Map<String, RawValue> given, SettingsErrors errors) {
         this.catalog = catalog;
         this.given = new LinkedHashMap<>(given);
-        this.problems = problems;
+        this.errors = errors;
     }
 
     /** The declarations of the settings. */
@@ -25,18 +25,18 @@ public final class SettingValues {
 
     /** Parses a setting. If the value is invalid, records the error and returns the default. */
     public <T> T get(Setting<T> setting) {
-        SettingType<T> kind = setting.kind();
+        SettingType<T> type = setting.type();
         String text = text(setting);
         try {
-            T value = kind.parser().apply(text);
-            if (kind.allowed().test(value)) {
+            T value = type.parser().apply(text);
+            if (type.allowed().test(value)) {
                 return value;
             }
-            check(false, setting, value instanceof String ? quoted(text) : text, kind.range());
+            check(false, setting, value instanceof String ? quoted(text) : text, type.range());
         } catch (IllegalArgumentException e) {
             check(false, setting, quoted(text), String.valueOf(e.getMessage()));
         }
-        return kind.parser().apply(setting.defaultText());
+        return type.parser().apply(setting.defaultText());
     }
 
     /**
@@ -67,7 +67,7 @@ public final class SettingValues {
     public void check(boolean valid, Setting<?> setting, Object value, String expected) {
         if (!valid) {
             allValid = false;
-            problems.add(place(setting) + ": " + value + " (expected: " + expected + ")");
+            errors.add(place(setting) + ": " + value + " (expected: " + expected + ")");
         }
     }
 

@@ -32,29 +32,29 @@ public final class SettingsFile {
 
     private final SettingsCatalog catalog;
     private final String label;
-    private final SettingsErrors problems;
+    private final SettingsErrors errors;
     private final Map<String, RawValue> given = new LinkedHashMap<>();
 
-    private SettingsFile(SettingsCatalog catalog, String label, SettingsErrors problems) {
+    private SettingsFile(SettingsCatalog catalog, String label, SettingsErrors errors) {
         this.catalog = catalog;
         this.label = label;
-        this.problems = problems;
+        this.errors = errors;
     }
 
-    /** Reads the settings of a file, and adds any errors to {@code problems}. */
-    public static Map<String, RawValue> read(SettingsCatalog catalog, Path file, SettingsErrors problems) {
-        SettingsFile reader = new SettingsFile(catalog, file.toString(), problems);
+    /** Reads the settings of a file, and adds any errors to {@code errors}. */
+    public static Map<String, RawValue> read(SettingsCatalog catalog, Path file, SettingsErrors errors) {
+        SettingsFile reader = new SettingsFile(catalog, file.toString(), errors);
         try {
             long size = Files.size(file);
             if (size > MAX_BYTES) {
-                problems.add(file + ": " + size + " bytes (expected: at most " + MAX_BYTES + ")");
+                errors.add(file + ": " + size + " bytes (expected: at most " + MAX_BYTES + ")");
                 return Map.of();
             }
             reader.parse(text(file));
         } catch (IllegalArgumentException e) {
-            problems.add(file + ": " + e.getMessage());
+            errors.add(file + ": " + e.getMessage());
         } catch (IOException e) {
-            problems.add(file + ": cannot be read: " + FileAccess.readFailure(e));
+            errors.add(file + ": cannot be read: " + FileAccess.readFailure(e));
         }
         return reader.given;
     }
@@ -90,9 +90,9 @@ public final class SettingsFile {
         try {
             compose(label, text).ifPresent(this::readRoot);
         } catch (MarkedYamlEngineException e) {
-            problems.add(e.getProblemMark().map(this::at).orElse(label) + ": not YAML: " + e.getProblem());
+            errors.add(e.getProblemMark().map(this::at).orElse(label) + ": not YAML: " + e.getProblem());
         } catch (YamlEngineException e) {
-            problems.add(label + ": not YAML: " + e.getMessage());
+            errors.add(label + ": not YAML: " + e.getMessage());
         }
     }
 
@@ -100,14 +100,14 @@ public final class SettingsFile {
         if (root instanceof MappingNode mapping) {
             readMapping("", mapping);
         } else if (!(root instanceof ScalarNode scalar && scalar.getValue().isBlank())) {
-            problems.add(at(root) + ": the document is not a mapping (expected: sections such as node: and cluster:)");
+            errors.add(at(root) + ": the document is not a mapping (expected: sections such as node: and cluster:)");
         }
     }
 
     private void readMapping(String prefix, MappingNode mapping) {
         for (NodeTuple entry : mapping.getValue()) {
             if (!(entry.getKeyNode() instanceof ScalarNode name)) {
-                problems.add(at(entry.getKeyNode()) + ": a key is not a string");
+                errors.add(at(entry.getKeyNode()) + ": a key is not a string");
                 continue;
             }
             String path = prefix + name.getValue();
@@ -123,9 +123,9 @@ public final class SettingsFile {
     }
 
     private void readSequence(String path, Node name, SequenceNode sequence) {
-        boolean list = catalog.find(path).map(setting -> setting.kind().list()).orElse(true);
+        boolean list = catalog.find(path).map(setting -> setting.type().list()).orElse(true);
         if (!list) {
-            problems.add(at(sequence) + ": " + path + ": a list (expected: one value)");
+            errors.add(at(sequence) + ": " + path + ": a list (expected: one value)");
             return;
         }
         StringJoiner joined = new StringJoiner(",");
@@ -133,7 +133,7 @@ public final class SettingsFile {
             if (item instanceof ScalarNode scalar) {
                 joined.add(scalar.getValue());
             } else {
-                problems.add(at(item) + ": " + path + ": a list item is not a string");
+                errors.add(at(item) + ": " + path + ": a list item is not a string");
             }
         }
         put(path, name, joined.toString());
@@ -141,12 +141,12 @@ public final class SettingsFile {
 
     private void put(String path, Node name, String text) {
         if (catalog.find(path).isEmpty()) {
-            problems.add(at(name) + ": unknown key " + path + Suggestion.forName(path, catalog.names()));
+            errors.add(at(name) + ": unknown key " + path + Suggestion.forName(path, catalog.names()));
             return;
         }
         RawValue before = given.put(path, new RawValue(text, at(name)));
         if (before != null) {
-            problems.add(at(name) + ": " + path + ": set twice (first at " + before.origin() + ")");
+            errors.add(at(name) + ": " + path + ": set twice (first at " + before.origin() + ")");
         }
     }
 

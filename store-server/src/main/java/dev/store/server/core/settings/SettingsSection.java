@@ -20,8 +20,8 @@ public final class SettingsSection {
      *
      * @param key its name within the section
      */
-    public <T> Setting<T> setting(String key, SettingType<T> kind, String defaultText, String meaning) {
-        Setting<T> setting = new Setting<>(name + "." + key, kind, defaultText, meaning);
+    public <T> Setting<T> setting(String key, SettingType<T> type, String defaultText, String meaning) {
+        Setting<T> setting = new Setting<>(name + "." + key, type, defaultText, meaning);
         settings.add(setting);
         return setting;
     }

@@ -113,9 +113,9 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     private Contexts contexts() {
-        ClientCertificates asked = settings.clientCertificates();
-        ClientAuth auth = asked == ClientCertificates.REQUIRE ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
-        ClientAuth overHttp = asked == ClientCertificates.NONE ? ClientAuth.NONE : auth;
+        ClientCertificates clientCertificates = settings.clientCertificates();
+        ClientAuth auth = clientCertificates == ClientCertificates.REQUIRE ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
+        ClientAuth overHttp = clientCertificates == ClientCertificates.NONE ? ClientAuth.NONE : auth;
         try {
             return new Contexts(
                     // Members connect to this port too, so it asks for a certificate whatever the setting for clients

@@ -20,13 +20,13 @@ final class PlainTextRejector extends ChannelInboundHandlerAdapter {
     private static final int SETTINGS = 4;
     private static final int GO_AWAY = 7;
 
-    private boolean answered;
+    private boolean responded;
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         try {
-            if (!answered && message instanceof ByteBuf bytes && bytes.isReadable()) {
-                answered = true;
+            if (!responded && message instanceof ByteBuf bytes && bytes.isReadable()) {
+                responded = true;
                 context.writeAndFlush(reason(bytes)).addListener(sent -> closeSoon(context));
             }
         } finally {

@@ -88,11 +88,11 @@ public final class ProxyCertificates implements AutoCloseable {
         if (settings.proxyCertificates().isEmpty()) {
             return null;
         }
-        ProxyCertificates handed =
+        ProxyCertificates certificates =
                 new ProxyCertificates(settings.proxyCertificates().get(), settings.memberName(), Clock.systemUTC());
-        handed.state = handed.read();
-        handed.state.problems.forEach(LOG::warn);
-        return handed;
+        certificates.state = certificates.read();
+        certificates.state.problems.forEach(LOG::warn);
+        return certificates;
     }
 
     /** Starts polling. The listener runs on the polling thread after each reload. */

@@ -7,13 +7,13 @@ import java.util.function.Consumer;
 
 /** The rule for configuration entries of the group {@value PolicyParser#GROUP}: each is a valid policy, and takes no other team's host. */
 public final class PolicyPublication implements ContentRule {
-    private final PolicyParser rule;
+    private final PolicyParser parser;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
 
     /** Creates the rule from the views that it consults. */
-    public PolicyPublication(PolicyParser rule, TrafficPolicies policies, ServiceDirectory services) {
-        this.rule = rule;
+    public PolicyPublication(PolicyParser parser, TrafficPolicies policies, ServiceDirectory services) {
+        this.parser = parser;
         this.policies = policies;
         this.services = services;
     }
@@ -25,14 +25,14 @@ public final class PolicyPublication implements ContentRule {
 
     @Override
     public void check(Draft draft) {
-        var unused = rule.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
+        var unused = parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
     }
 
     @Override
     public boolean checkTogether(String namespace, List<Draft> drafts, Consumer<String> requireWrite) {
         return new HostOwnership(policies, services, namespace, requireWrite)
                 .check(drafts.stream()
-                        .map(draft -> rule.read(draft.name(), draft.type(), draft.content()))
+                        .map(draft -> parser.read(draft.name(), draft.type(), draft.content()))
                         .toList());
     }
 }

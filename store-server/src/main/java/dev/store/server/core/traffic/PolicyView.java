@@ -49,10 +49,10 @@ public final class PolicyView implements RecordView, TrafficPolicies {
         }
     }
 
-    private final PolicyParser rule;
+    private final PolicyParser parser;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("traffic policies", 32);
-    private volatile Map<String, Policies> shown = new ConcurrentHashMap<>();
+    private volatile Map<String, Policies> published = new ConcurrentHashMap<>();
 
     // Accessed only by the feed thread.
     private Map<ServiceKey, PolicyRecords> loading = new HashMap<>();
@@ -60,10 +60,10 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     private long heldBytes;
 
     /**
-     * @param rule parses policies
+     * @param parser parses policies
      */
-    public PolicyView(PolicyParser rule) {
-        this.rule = rule;
+    public PolicyView(PolicyParser parser) {
+        this.parser = parser;
     }
 
     @Override
@@ -73,13 +73,13 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     @Override
     public NavigableMap<String, TrafficVersion> policies(String namespace) {
-        Policies policies = shown.get(namespace);
+        Policies policies = published.get(namespace);
         return policies == null ? Collections.emptyNavigableMap() : policies.newest;
     }
 
     @Override
     public Map<String, CanaryPolicy> canaries(String namespace) {
-        Policies policies = shown.get(namespace);
+        Policies policies = published.get(namespace);
         return policies == null ? Map.of() : policies.canaries;
     }
 
@@ -90,7 +90,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
 
     /** The number of policies in all namespaces. */
     public int count() {
-        return shown.values().stream()
+        return published.values().stream()
                 .mapToInt(policies -> policies.newest.size())
                 .sum();
     }
@@ -141,7 +141,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
             return;
         }
         if (kind == RecordKind.CONFIG) {
-            to.put(place, new PolicyRecords(rule, namespace, place.service, row));
+            to.put(place, new PolicyRecords(parser, namespace, place.service, row));
         } else if (to.containsKey(place)) {
             to.get(place).add(kind, key, row);
         }
@@ -153,7 +153,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
         heldBytes = 0;
         loading.forEach((place, records) -> show(all, place, records));
         loading = new HashMap<>();
-        shown = all;
+        published = all;
         memory.setHeldBytes(heldBytes);
         listeners.forEach(Listener::replaced);
     }
@@ -169,7 +169,7 @@ public final class PolicyView implements RecordView, TrafficPolicies {
                         collect(written, change.namespace(), change.kind(), change.key(), current);
                     }
                 });
-        written.forEach((place, records) -> show(shown, place, records));
+        written.forEach((place, records) -> show(published, place, records));
         memory.setHeldBytes(heldBytes);
         withDependents(written.keySet())
                 .forEach(place -> listeners.forEach(listener -> listener.changed(place.namespace, place.service)));
@@ -204,9 +204,9 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     }
 
     private static long bytes(Policies policies, String service) {
-        CanaryPolicy gray = policies.canaries.get(service);
+        CanaryPolicy canary = policies.canaries.get(service);
         return bytes(policies.newest.get(service))
-                + (gray == null ? 0 : bytes(gray.version()) + (long) FIELDS_FACTOR * gray.ruleBytes());
+                + (canary == null ? 0 : bytes(canary.version()) + (long) FIELDS_FACTOR * canary.ruleBytes());
     }
 
     private static long bytes(@Nullable TrafficVersion version) {

@@ -23,8 +23,8 @@ public interface TrafficPolicies {
 
     /** The policy version that applies to a caller; null if there is none. */
     default @Nullable TrafficVersion policyFor(CanaryCandidate caller, String namespace, String service) {
-        CanaryPolicy gray = canaries(namespace).get(service);
-        return gray != null && gray.rule().selects(caller) ? gray.version() : policy(namespace, service);
+        CanaryPolicy canary = canaries(namespace).get(service);
+        return canary != null && canary.rule().selects(caller) ? canary.version() : policy(namespace, service);
     }
 
     /** Adds a listener permanently. Call it before the node serves requests. */

@@ -23,7 +23,7 @@ public final class WatchBinding<Q extends Message> {
     private final ServiceDescriptor generated;
     private final MethodDescriptor<Q, ?> watch;
     private final String via;
-    private final MethodPermission<? super Q> rule;
+    private final MethodPermission<? super Q> methodPermission;
     private final Factory<Q> factory;
     private final WriteWindows writeAhead = new WriteWindows();
     private final Set<WatchPump<Q>> streams = ConcurrentHashMap.newKeySet();
@@ -43,18 +43,18 @@ public final class WatchBinding<Q extends Message> {
      * Creates a binding for a generated service and its watch method.
      *
      * @param via the interface that it belongs to, see {@link Caller}
-     * @param rule the method's rule; it must pass denied requests on to the stream, which rejects them individually
+     * @param methodPermission the method's rule; it must pass denied requests on to the stream, which rejects them individually
      */
     public WatchBinding(
             ServiceDescriptor generated,
             MethodDescriptor<Q, ?> watch,
             String via,
-            MethodPermission<? super Q> rule,
+            MethodPermission<? super Q> methodPermission,
             Factory<Q> factory) {
         this.generated = generated;
         this.watch = watch;
         this.via = via;
-        this.rule = rule;
+        this.methodPermission = methodPermission;
         this.factory = factory;
     }
 
@@ -64,7 +64,7 @@ public final class WatchBinding<Q extends Message> {
                 .open(
                         watch.toBuilder(watch.getRequestMarshaller(), WatchFrame.MARSHALLER)
                                 .build(),
-                        rule,
+                        methodPermission,
                         this::open)
                 .bound();
     }

@@ -62,7 +62,7 @@ public final class RatisStarter implements ReplicaStarter {
     public Replica start(ServerSettings settings, MemberClients members) {
         CrashLoopGuard inFlight = new CrashLoopGuard(
                 settings.node().data().resolve("applying"), settings.raft().stepOver());
-        ReplicaDependencies parts = new ReplicaDependencies(
+        ReplicaDependencies dependencies = new ReplicaDependencies(
                 members,
                 (directory, applied, leases) -> {
                     // The data directory is locked by now, so no other node is unpacking the library there.
@@ -79,7 +79,7 @@ public final class RatisStarter implements ReplicaStarter {
                 fatal,
                 ServerVersion.current());
         try {
-            return RatisReplica.open(options(settings), parts);
+            return RatisReplica.open(options(settings), dependencies);
         } catch (ReplicaException e) {
             ExitCode code = OutOfMemoryWatchdog.causeOf(e) == null ? ExitCode.of(e) : ExitCode.OUT_OF_MEMORY;
             String message = String.valueOf(e.getMessage());

@@ -16,12 +16,12 @@ public final class AccessModule implements ServerModule {
 
     private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private volatile @Nullable InsecurePortWarnings exposure;
+    private volatile @Nullable InsecurePortWarnings portWarnings;
     private volatile @Nullable IdentityProviders providers;
 
     @Override
     public List<String> problems() {
-        InsecurePortWarnings open = exposure;
+        InsecurePortWarnings open = portWarnings;
         IdentityProviders external = providers;
         return open == null || external == null
                 ? List.of()
@@ -30,25 +30,25 @@ public final class AccessModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        DenialCounter refusals = new DenialCounter(System::nanoTime);
+    public void open(ServerContext context, Ports ports) {
+        DenialCounter denials = new DenialCounter(System::nanoTime);
         InsecurePortWarnings open = new InsecurePortWarnings(
-                core.settings(), () -> core.authorizer().table().mode());
-        exposure = open;
-        core.threads().every(MODE_POLL_INTERVAL, "exposure", () -> {
+                context.settings(), () -> context.authorizer().table().mode());
+        portWarnings = open;
+        context.threads().every(MODE_POLL_INTERVAL, "exposure", () -> {
             // The access control mode is not known until the member is ready.
-            if (core.replica().info().ready()) {
+            if (context.replica().info().ready()) {
                 open.run();
             }
         });
-        core.authorizer().add(refusals);
+        context.authorizer().add(denials);
         IdentityProviders external =
-                new IdentityProviders(core.settings().access().allProviders(), core.authorizer()::table);
+                new IdentityProviders(context.settings().access().allProviders(), context.authorizer()::table);
         providers = external;
-        core.authorizer().add(external);
+        context.authorizer().add(external);
         external.refreshKeys();
-        core.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
-        core.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(core));
-        ports.grpc().add(new AccessService(core, new PermissionQueries(core.authorizer(), core.headers()), refusals));
+        context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
+        context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context));
+        ports.grpc().add(new AccessService(context, new PermissionQueries(context.authorizer(), context.headers()), denials));
     }
 }

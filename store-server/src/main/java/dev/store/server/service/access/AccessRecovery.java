@@ -27,16 +27,16 @@ final class AccessRecovery implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRecovery.class);
     private static final Caller JOB = Caller.job("recovery");
 
-    private final ServerContext core;
+    private final ServerContext context;
     private final Path directory;
     private final AtomicBoolean running = new AtomicBoolean();
 
     /** Whether the failure of the current request has been logged. */
     private volatile boolean warned;
 
-    AccessRecovery(ServerContext core) {
-        this.core = core;
-        this.directory = core.settings().node().data();
+    AccessRecovery(ServerContext context) {
+        this.context = context;
+        this.directory = context.settings().node().data();
     }
 
     /** Checks for a request file without blocking. A failed recovery is retried on the next call. */
@@ -46,7 +46,7 @@ final class AccessRecovery implements Runnable {
             return;
         }
         var unused = CompletableFuture.supplyAsync(
-                        this::isRequested, core.threads().background())
+                        this::isRequested, context.threads().background())
                 .thenCompose(requested -> requested ? issue() : CompletableFuture.completedFuture(null))
                 .whenComplete((done, failure) -> {
                     if (failure != null && !warned) {
@@ -64,15 +64,15 @@ final class AccessRecovery implements Runnable {
     }
 
     private CompletableFuture<Void> issue() {
-        RecoveryToken token = new RecoveryToken(core.settings().node().name());
-        return core.accounts()
+        RecoveryToken token = new RecoveryToken(context.settings().node().name());
+        return context.accounts()
                 .change(JOB, token)
                 .thenAcceptAsync(
                         changed -> {
                             record(token, changed.revision());
                             deliver(token);
                         },
-                        core.threads().background());
+                        context.threads().background());
     }
 
     private void record(RecoveryToken token, long revision) {
@@ -85,7 +85,7 @@ final class AccessRecovery implements Runnable {
                 .addRoles(BuiltInRoles.ADMINISTRATOR)
                 .setTtlMs(RecoveryToken.LIFETIME.toMillis())
                 .build();
-        core.authorizer()
+        context.authorizer()
                 .recordAdminAction(JOB, AccessGrpc.getCreateTokenMethod().getFullMethodName(), act, revision);
     }
 

@@ -71,13 +71,13 @@ final class AccessService implements BindableService {
     private final DenialCounter denials;
     private final String tls;
 
-    AccessService(ServerContext core, PermissionQueries permissionQueries, DenialCounter denials) {
-        this.accounts = core.accounts();
-        this.authorizer = core.authorizer();
-        this.headers = core.headers();
+    AccessService(ServerContext context, PermissionQueries permissionQueries, DenialCounter denials) {
+        this.accounts = context.accounts();
+        this.authorizer = context.authorizer();
+        this.headers = context.headers();
         this.permissionQueries = permissionQueries;
         this.denials = denials;
-        this.tls = core.settings().tls().mode().name().toLowerCase(Locale.ROOT);
+        this.tls = context.settings().tls().mode().name().toLowerCase(Locale.ROOT);
     }
 
     @Override

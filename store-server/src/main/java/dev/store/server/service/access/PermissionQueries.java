@@ -63,19 +63,19 @@ final class PermissionQueries {
         if (!self) {
             requireExists(table, request.getPrincipal());
         }
-        RequiredPermission demand = demand(caller, request);
+        RequiredPermission required = required(caller, request);
         PermissionSet permissions = self ? table.permissions(caller) : table.permissions(request.getPrincipal());
         CheckAccessResponse.Builder response = CheckAccessResponse.newBuilder().setHeader(headers.now());
-        List<HeldGrant> deciding = permissions.decidingGrants(demand);
+        List<HeldGrant> deciding = permissions.decidingGrants(required);
         if (deciding.isEmpty()) {
-            return response.setReason(reason(permissions, demand)).build();
+            return response.setReason(reason(permissions, required)).build();
         }
         deciding.forEach(grant -> response.addDeciding(
                 DecidingGrant.newBuilder().setRole(grant.role()).setGrant(grant.grant())));
         return response.setAllowed(true).build();
     }
 
-    private static RequiredPermission demand(Caller caller, CheckAccessRequest request) {
+    private static RequiredPermission required(Caller caller, CheckAccessRequest request) {
         AccessKind kind = request.getKind();
         AccessAction action = request.getAction();
         if (kind == AccessKind.ACCESS_KIND_UNSPECIFIED || kind == AccessKind.UNRECOGNIZED) {
@@ -94,9 +94,9 @@ final class PermissionQueries {
                         request.hasNames() ? NameRange.of(request.getNames()) : NameRange.ALL);
     }
 
-    private static String reason(PermissionSet permissions, RequiredPermission demand) {
+    private static String reason(PermissionSet permissions, RequiredPermission required) {
         try {
-            permissions.require(demand);
+            permissions.require(required);
             return "";
         } catch (StoreException e) {
             return String.valueOf(e.getMessage());

@@ -12,8 +12,8 @@ public final class AuditModule implements ServerModule {
     private volatile @Nullable AuditLog log;
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        AuditSettings settings = core.settings().audit();
+    public void open(ServerContext context, Ports ports) {
+        AuditSettings settings = context.settings().audit();
         settings.file().ifPresent(file -> {
             DenialLimiter limiter = new DenialLimiter(settings.maxSizeBytes(), System::nanoTime);
             AdminActionArchive archive = new AdminActionArchive(file, settings.maxSizeBytes(), settings.files());
@@ -22,8 +22,8 @@ public final class AuditModule implements ServerModule {
             opened.start();
             log = opened;
             Auditor auditor = new Auditor(opened, limiter, settings.changes());
-            core.authorizer().add(auditor);
-            core.authorizer().record(auditor);
+            context.authorizer().add(auditor);
+            context.authorizer().record(auditor);
         });
     }
 

@@ -53,26 +53,26 @@ public final class ConfigModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        ResponseHeaders headers = core.headers();
-        Records records = core.records();
-        ConfigContext parts = new ConfigContext(
+    public void open(ServerContext serverContext, Ports ports) {
+        ResponseHeaders headers = serverContext.headers();
+        Records records = serverContext.records();
+        ConfigContext context = new ConfigContext(
                 view,
                 records,
                 headers,
-                core.reads().pool(),
+                serverContext.reads().pool(),
                 new OptimisticTxnRunner(records),
-                new PublishValidator(view, rules, core.authorizer()),
-                new VersionExpiry(view, core.reads(), System::currentTimeMillis),
-                core.authorizer());
-        RolloutStatusCollector survey = new RolloutStatusCollector(
-                core.replica(), records, view, subscriptions, core.members()::channel, ROLLOUT_STATUS_TIMEOUT);
+                new PublishValidator(view, rules, serverContext.authorizer()),
+                new VersionExpiry(view, serverContext.reads(), System::currentTimeMillis),
+                serverContext.authorizer());
+        RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
+                serverContext.replica(), records, view, subscriptions, serverContext.members()::channel, ROLLOUT_STATUS_TIMEOUT);
         SubscriberContext subscribers = new SubscriberContext(
-                view, subscriptions, records, headers, new JsonCache(), System::currentTimeMillis, core.quotas());
+                view, subscriptions, records, headers, new JsonCache(), System::currentTimeMillis, serverContext.quotas());
         ports.grpc()
                 .add(new ConfigService(
-                        parts, survey, subscribers, core.threads().watches()));
-        ports.grpc().addInternal(survey);
+                        context, rolloutStatus, subscribers, serverContext.threads().watches()));
+        ports.grpc().addInternal(rolloutStatus);
     }
 
     @Override

@@ -48,14 +48,14 @@ final class ConfigReads {
     private static final int HISTORY_DEFAULT = 100;
     private static final int DIFF_CONTEXT = 3;
 
-    private final ConfigContext parts;
+    private final ConfigContext context;
     private final JsonCache json;
     private final BulkReads bulk;
 
-    ConfigReads(ConfigContext parts, JsonCache json) {
-        this.parts = parts;
+    ConfigReads(ConfigContext context, JsonCache json) {
+        this.context = context;
         this.json = json;
-        this.bulk = new BulkReads(parts.records().reads());
+        this.bulk = new BulkReads(context.records().reads());
     }
 
     CompletableFuture<ConfigGetResponse> get(Caller caller, ConfigGetRequest request) {
@@ -74,8 +74,8 @@ final class ConfigReads {
         if (request.getVersion() != 0 || request.getResolve() || request.getWithJson()) {
             return stored(caller, request, name, reader);
         }
-        return parts.records().fresh(request.getRead()).thenCompose(revision -> {
-            EntryState state = parts.view().entry(name);
+        return context.records().fresh(request.getRead()).thenCompose(revision -> {
+            EntryState state = context.view().entry(name);
             EntryVersion target = state == null ? null : state.versionFor(reader);
             if (state == null || target == null || target.deleted()) {
                 throw ConfigKeyspaceReader.notFound(name);
@@ -87,7 +87,7 @@ final class ConfigReads {
                     request.getMetadataOnly() ? target.withoutContent().entry() : target.entry();
             return CompletableFuture.completedFuture(ConfigGetResponse.newBuilder()
                     // The state may be newer than the requested revision. The header then has the state's revision.
-                    .setHeader(parts.headers().at(Math.max(revision, state.revision())))
+                    .setHeader(context.headers().at(Math.max(revision, state.revision())))
                     .setEntry(entry)
                     .setNewestVersion(state.newestNumber())
                     .setGrayVersion(state.record().getGrayVersion())
@@ -116,7 +116,7 @@ final class ConfigReads {
                 entry = entry.toBuilder().clearContent().build();
             }
             return ConfigGetResponse.newBuilder()
-                    .setHeader(parts.headers().at(stored.revision()))
+                    .setHeader(context.headers().at(stored.revision()))
                     .setEntry(entry)
                     .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())
                     .setGrayVersion(record.getGrayVersion())
@@ -135,7 +135,7 @@ final class ConfigReads {
             ConfigKeyspaceReader stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
         PlaceholderResolver placeholders = new PlaceholderResolver(name.namespace(), other -> {
             // Check before the lookup, so that the error does not reveal whether the entry exists.
-            parts.authorizer()
+            context.authorizer()
                     .require(
                             caller,
                             ConfigGrpc.getGetMethod().getFullMethodName(),
@@ -174,19 +174,19 @@ final class ConfigReads {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view, request.getRevision());
                 StoredPage page = new StoredPage(request, first, after, limit);
                 return page.read(stored)
-                        .setHeader(parts.headers().at(stored.revision()))
+                        .setHeader(context.headers().at(stored.revision()))
                         .build();
             });
         }
-        return parts.records().fresh(request.getRead()).thenApply(fresh -> {
+        return context.records().fresh(request.getRead()).thenApply(fresh -> {
             ConfigListResponse.Builder response = ConfigListResponse.newBuilder();
             // Read all entries at one revision. This blocks updates to the view, but a page is short.
-            parts.view().withStableState(revision -> {
-                response.setHeader(parts.headers().at(Math.max(fresh, revision)));
+            context.view().withStableState(revision -> {
+                response.setHeader(context.headers().at(Math.max(fresh, revision)));
                 boolean later = after != null && after.compareTo(first) >= 0;
                 EntryName from = later && after != null ? after : first;
                 int bytes = 0;
-                for (EntryState state : parts.view().entriesAfter(from, !later).values()) {
+                for (EntryState state : context.view().entriesAfter(from, !later).values()) {
                     if (!within(state.name(), first)) {
                         break;
                     }
@@ -230,7 +230,7 @@ final class ConfigReads {
         return bulk.read(request.getRead(), view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             return search.run(stored, namespace).toBuilder()
-                    .setHeader(parts.headers().at(stored.revision()))
+                    .setHeader(context.headers().at(stored.revision()))
                     .build();
         });
     }
@@ -258,7 +258,7 @@ final class ConfigReads {
                 });
             }
             return ConfigHistoryResponse.newBuilder()
-                    .setHeader(parts.headers().at(stored.revision()))
+                    .setHeader(context.headers().at(stored.revision()))
                     .addAllVersions(newestFirst)
                     .setMore(first > Math.max(1, record.getFirstKept()))
                     .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())
@@ -302,7 +302,7 @@ final class ConfigReads {
                 after,
                 request.hasContext() ? request.getContext() : DIFF_CONTEXT);
         return ConfigDiffResponse.newBuilder()
-                .setHeader(parts.headers().at(stored.revision()))
+                .setHeader(context.headers().at(stored.revision()))
                 .setUnified(diff.unified())
                 .setAddedLines(diff.added())
                 .setRemovedLines(diff.removed())

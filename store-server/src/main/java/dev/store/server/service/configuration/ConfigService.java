@@ -24,7 +24,7 @@ import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigDeletionChange;
 import dev.store.server.service.configuration.publish.DryRun;
 import dev.store.server.service.configuration.publish.Publication;
-import dev.store.server.service.configuration.publish.Retentions;
+import dev.store.server.service.configuration.publish.RetentionChanges;
 import dev.store.server.service.configuration.publish.Rollback;
 import dev.store.server.service.configuration.publish.SchemaChanges;
 import dev.store.server.service.configuration.request.ConfigPermissions;
@@ -45,11 +45,11 @@ import java.util.concurrent.Executor;
 
 /** The {@code store.v1.Config} service: validates requests and dispatches them. */
 final class ConfigService implements BindableService {
-    private final ConfigContext parts;
+    private final ConfigContext context;
     private final ConfigReads reads;
     private final SchemaChanges schemas;
     private final CanaryChanges canaries;
-    private final Retentions retentions;
+    private final RetentionChanges retentions;
     private final RolloutStatusCollector receipts;
     private final SubscriberContext subscribers;
     private final Executor executor;
@@ -60,12 +60,12 @@ final class ConfigService implements BindableService {
      * @param executor runs the send loops of subscriber streams
      */
     ConfigService(
-            ConfigContext parts, RolloutStatusCollector receipts, SubscriberContext subscribers, Executor executor) {
-        this.parts = parts;
-        this.reads = new ConfigReads(parts, subscribers.json());
-        this.schemas = new SchemaChanges(parts);
-        this.canaries = new CanaryChanges(parts);
-        this.retentions = new Retentions(parts);
+            ConfigContext context, RolloutStatusCollector receipts, SubscriberContext subscribers, Executor executor) {
+        this.context = context;
+        this.reads = new ConfigReads(context, subscribers.json());
+        this.schemas = new SchemaChanges(context);
+        this.canaries = new CanaryChanges(context);
+        this.retentions = new RetentionChanges(context);
         this.receipts = receipts;
         this.subscribers = subscribers;
         this.executor = executor;
@@ -123,7 +123,7 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getReceiptsMethod(),
                         ConfigPermissions.read(request -> request.getKey()),
-                        (caller, request) -> receipts.all(caller, request, parts.headers()))
+                        (caller, request) -> receipts.all(caller, request, context.headers()))
                 .open(ConfigGrpc.getSubscribeMethod(), ConfigPermissions.SUBSCRIBE, this::subscribe)
                 .bound();
     }
@@ -144,10 +144,10 @@ final class ConfigService implements BindableService {
                 request.getComment(),
                 caller,
                 request.getForce());
-        Publication release = new Publication(parts, order);
+        Publication release = new Publication(context, order);
         return request.getDryRun()
-                ? new DryRun(parts, order, release).run()
-                : parts.txnRunner().run(caller, release);
+                ? new DryRun(context, order, release).run()
+                : context.txnRunner().run(caller, release);
     }
 
     private CompletableFuture<ConfigPublishResponse> rollback(Caller caller, ConfigRollbackRequest request) {
@@ -156,7 +156,7 @@ final class ConfigService implements BindableService {
         if (request.getToVersion() <= 0) {
             throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "1 or more");
         }
-        return parts.txnRunner().run(caller, new Rollback(caller, parts, name, request));
+        return context.txnRunner().run(caller, new Rollback(caller, context, name, request));
     }
 
     private CompletableFuture<ConfigDeleteResponse> delete(Caller caller, ConfigDeleteRequest request) {
@@ -171,7 +171,7 @@ final class ConfigService implements BindableService {
                 .setAuthor(request.getAuthor())
                 .setComment(request.getComment())
                 .build();
-        return parts.txnRunner().run(caller, new ConfigDeletionChange(caller, parts, items, attribution));
+        return context.txnRunner().run(caller, new ConfigDeletionChange(caller, context, items, attribution));
     }
 
     private CompletableFuture<ConfigGrayResponse> startGray(Caller caller, ConfigStartGrayRequest request) {
@@ -186,15 +186,15 @@ final class ConfigService implements BindableService {
         if (request.hasRule()) {
             ConfigRequests.rule(request.getRule());
         }
-        return parts.txnRunner().run(caller, canaries.start(caller, name, request));
+        return context.txnRunner().run(caller, canaries.start(caller, name, request));
     }
 
     private CompletableFuture<ConfigGrayResponse> promoteGray(Caller caller, ConfigEndGrayRequest request) {
-        return parts.txnRunner().run(caller, canaries.promote(caller, endGray(caller, request), request));
+        return context.txnRunner().run(caller, canaries.promote(caller, endGray(caller, request), request));
     }
 
     private CompletableFuture<ConfigGrayResponse> abortGray(Caller caller, ConfigEndGrayRequest request) {
-        return parts.txnRunner().run(caller, canaries.abort(caller, endGray(caller, request), request));
+        return context.txnRunner().run(caller, canaries.abort(caller, endGray(caller, request), request));
     }
 
     private static EntryName endGray(Caller caller, ConfigEndGrayRequest request) {
@@ -208,13 +208,13 @@ final class ConfigService implements BindableService {
     private CompletableFuture<ConfigListGraysResponse> listGrays(Caller caller, ConfigListGraysRequest request) {
         EntryName from = new EntryName(caller.namespace(), ConfigRequests.groupFilter(request.getGroup()), "");
         Requests.read(request.getRead());
-        return parts.records().fresh(request.getRead()).thenApply(revision -> listGrays(from, revision));
+        return context.records().fresh(request.getRead()).thenApply(revision -> listGrays(from, revision));
     }
 
     private ConfigListGraysResponse listGrays(EntryName from, long revision) {
         ConfigListGraysResponse.Builder response =
-                ConfigListGraysResponse.newBuilder().setHeader(parts.headers().at(revision));
-        for (EntryState state : parts.view().entriesAfter(from, true).values()) {
+                ConfigListGraysResponse.newBuilder().setHeader(context.headers().at(revision));
+        for (EntryState state : context.view().entriesAfter(from, true).values()) {
             if (!state.name().namespace().equals(from.namespace())
                     || !(from.group().isEmpty() || state.name().group().equals(from.group()))) {
                 break;

@@ -20,7 +20,7 @@ import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.ActiveCheckValidator;
 import dev.store.server.service.discovery.request.UpgradeValidator;
 import dev.store.server.service.discovery.view.ServiceView;
-import dev.store.server.service.discovery.view.SharedServices;
+import dev.store.server.service.discovery.view.ServiceViewDirectory;
 import dev.store.server.settings.ChecksSettings;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class DiscoveryModule implements ServerModule {
 
     /** A read-only view of services and instances for other modules. */
     public ServiceDirectory known() {
-        return new SharedServices(view);
+        return new ServiceViewDirectory(view);
     }
 
     @Override
@@ -52,38 +52,38 @@ public final class DiscoveryModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        ServiceRegistry registry = new ServiceRegistry(core.replica(), core.records(), view);
-        ActiveCheckValidator checks = new ActiveCheckValidator(core.settings().checks());
+    public void open(ServerContext context, Ports ports) {
+        ServiceRegistry registry = new ServiceRegistry(context.replica(), context.records(), view);
+        ActiveCheckValidator checks = new ActiveCheckValidator(context.settings().checks());
         UpgradeValidator upgrade = new UpgradeValidator(
-                new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY));
-        startJobs(core, registry);
+                new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ADAPTER_PARITY));
+        startJobs(context, registry);
         DiscoveryService service = new DiscoveryService(
                 registry,
-                new Heartbeats(core.replica(), registry, core.headers()),
-                core.headers(),
+                new Heartbeats(context.replica(), registry, context.headers()),
+                context.headers(),
                 instance -> {
                     checks.check(instance);
                     return upgrade.check(instance);
                 },
-                core.authorizer());
+                context.authorizer());
         ports.grpc()
                 .add(service.bound(
                         watches,
-                        new ServiceWatches.Sources(view, core.records(), core.records()::reached),
-                        core.quotas()));
+                        new ServiceWatches.Sources(view, context.records(), context.records()::reached),
+                        context.quotas()));
     }
 
-    private void startJobs(ServerContext core, ServiceRegistry registry) {
-        NodeThreads threads = core.threads();
-        InstanceReaper reaper = new InstanceReaper(core.replica(), registry, System::nanoTime);
+    private void startJobs(ServerContext context, ServiceRegistry registry) {
+        NodeThreads threads = context.threads();
+        InstanceReaper reaper = new InstanceReaper(context.replica(), registry, System::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
-        core.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
+        context.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
-        ChecksSettings checks = core.settings().checks();
+        ChecksSettings checks = context.settings().checks();
         if (checks.enabled()) {
-            CheckProber probes = new CheckProber(checks.allowed(), threads.eventLoops(), names);
-            ActiveChecks active = new ActiveChecks(core.replica(), core.members(), registry, probes, threads.timer());
+            CheckProber prober = new CheckProber(checks.allowed(), threads.eventLoops(), names);
+            ActiveChecks active = new ActiveChecks(context.replica(), context.members(), registry, prober, threads.timer());
             threads.every(Duration.ofSeconds(1), "checks", active::run);
         }
     }

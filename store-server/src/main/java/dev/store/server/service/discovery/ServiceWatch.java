@@ -58,7 +58,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
     private Iterator<String> listed = Collections.emptyIterator();
 
     private boolean completed;
-    private final SlowConsumerDetector unread;
+    private final SlowConsumerDetector slowConsumerDetector;
 
     ServiceWatch(
             ServerCallStreamObserver<ByteString> call,
@@ -68,7 +68,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
         super(call, executor);
         this.wanted = wanted;
         this.sources = sources;
-        this.unread = new SlowConsumerDetector(sources.nanoClock());
+        this.slowConsumerDetector = new SlowConsumerDetector(sources.nanoClock());
     }
 
     void start() {
@@ -81,7 +81,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
             return;
         }
         changed.add(service);
-        if (unread.hasTimedOut()) {
+        if (slowConsumerDetector.hasTimedOut()) {
             fail(SlowConsumerDetector.error("service watch", "watch again from the last revision"));
             return;
         }
@@ -112,7 +112,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
             return;
         }
         int written = 0;
-        unread.update(call().isReady());
+        slowConsumerDetector.update(call().isReady());
         while (isWritable()) {
             if (written++ == MESSAGES_PER_TURN) {
                 wake();
@@ -124,7 +124,7 @@ final class ServiceWatch extends ResponseStream<ByteString> {
             }
             call().onNext(message);
         }
-        unread.update(false);
+        slowConsumerDetector.update(false);
     }
 
     private @Nullable ByteString next() {

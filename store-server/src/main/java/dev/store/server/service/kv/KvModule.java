@@ -23,25 +23,25 @@ public final class KvModule implements ServerModule {
     private volatile @Nullable WatchService watch;
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        replica = core.replica();
-        LimitsSettings limits = core.settings().limits();
+    public void open(ServerContext context, Ports ports) {
+        replica = context.replica();
+        LimitsSettings limits = context.settings().limits();
         WatchService watches = new WatchService(
-                core.replica().watchHub(),
+                context.replica().watchHub(),
                 new WatchLimits(
-                        limits.watchesPerStream(), limits.watchesPerMember(), core.authorizer(), core.quotas()::watch),
-                core.threads().watches());
+                        limits.watchesPerStream(), limits.watchesPerMember(), context.authorizer(), context.quotas()::watch),
+                context.threads().watches());
         watch = watches;
         RangeStreams ranges =
-                new RangeStreams(core.reads(), core.headers(), core.threads().timer(), Limits.STREAM_LIFE);
+                new RangeStreams(context.reads(), context.headers(), context.threads().timer(), Limits.STREAM_LIFE);
         ports.grpc()
-                .add(new KvService(core.replica(), core.reads(), core.headers(), ranges))
+                .add(new KvService(context.replica(), context.reads(), context.headers(), ranges))
                 .add(watches)
                 .add(new LeaseService(
-                        core.replica(),
-                        core.reads(),
-                        core.headers(),
-                        new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer())));
+                        context.replica(),
+                        context.reads(),
+                        context.headers(),
+                        new LeaseAuthorizer(context.replica(), context.reads(), context.authorizer())));
     }
 
     @Override

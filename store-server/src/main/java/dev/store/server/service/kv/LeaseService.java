@@ -53,10 +53,10 @@ public final class LeaseService implements BindableService {
     private final Replica replica;
     private final Reads reads;
     private final ResponseHeaders headers;
-    private final LeaseAuthorizer guard;
+    private final LeaseAuthorizer leaseAuthorizer;
 
-    public LeaseService(Replica replica, Reads reads, ResponseHeaders headers, LeaseAuthorizer guard) {
-        this.guard = guard;
+    public LeaseService(Replica replica, Reads reads, ResponseHeaders headers, LeaseAuthorizer leaseAuthorizer) {
+        this.leaseAuthorizer = leaseAuthorizer;
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
@@ -102,7 +102,7 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
         Requests.keepAlive(request.getLeaseIdsList());
-        return guard.keepAliveAllowed(
+        return leaseAuthorizer.keepAliveAllowed(
                         caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
                 .thenApply(renewals -> renewed(request, renewals));
     }
@@ -139,7 +139,7 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
         Requests.leaseId(request.getLeaseId());
-        return guard.timeToLive(caller, LeaseGrpc.getTimeToLiveMethod().getFullMethodName(), request.getLeaseId())
+        return leaseAuthorizer.timeToLive(caller, LeaseGrpc.getTimeToLiveMethod().getFullMethodName(), request.getLeaseId())
                 .thenCompose(reply -> timeToLive(caller, request, reply));
     }
 

@@ -14,23 +14,23 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
     private static final int GONE = -1;
 
     private final LockId latch;
-    private final LockContext parts;
+    private final LockContext context;
     private final long waitMs;
 
-    AwaitLatchCall(LockId latch, long waitMs, LockContext parts, StreamObserver<AwaitLatchResponse> observer) {
-        super(observer, parts.waits(), waitMs);
+    AwaitLatchCall(LockId latch, long waitMs, LockContext context, StreamObserver<AwaitLatchResponse> observer) {
+        super(observer, context.waitingCalls(), waitMs);
         this.latch = latch;
-        this.parts = parts;
+        this.context = context;
         this.waitMs = waitMs;
     }
 
     @Override
     void begin() {
-        then(parts.records().fresh(ReadOptions.getDefaultInstance()), this::await);
+        then(context.records().fresh(ReadOptions.getDefaultInstance()), this::await);
     }
 
     private void await(long revision) {
-        CompletableFuture<Integer> open = parts.barriers().await(latch, 0, state -> {
+        CompletableFuture<Integer> open = context.barriers().await(latch, 0, state -> {
             int remaining = state.latch == null ? GONE : state.latch.getRemaining();
             return remaining > 0 ? null : remaining;
         });
@@ -42,9 +42,9 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
             if (outcome == GONE) {
                 fail(LatchCalls.notFound(latch));
             } else {
-                long shown = parts.barriers().read(latch, state -> state.revision);
+                long shown = context.barriers().read(latch, state -> state.revision);
                 respond(AwaitLatchResponse.newBuilder()
-                        .setHeader(parts.headers().at(Math.max(revision, shown)))
+                        .setHeader(context.headers().at(Math.max(revision, shown)))
                         .build());
             }
         });
@@ -57,7 +57,7 @@ final class AwaitLatchCall extends WaitingCall<AwaitLatchResponse> {
 
     @Override
     StoreException timeoutError() {
-        int remaining = parts.barriers().read(latch, state -> state.latch == null ? 0 : state.latch.getRemaining());
+        int remaining = context.barriers().read(latch, state -> state.latch == null ? 0 : state.latch.getRemaining());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "latch \"" + latch.name() + "\": " + remaining + " countdowns remain after " + waitMs

@@ -36,8 +36,8 @@ final class BarrierView implements RecordView {
             long revision, Function<BarrierState, @Nullable T> condition, CompletableFuture<T> result) {
         @Nullable
         Runnable evaluate(BarrierState state) {
-            T response = condition.apply(state);
-            return response == null ? null : () -> result.complete(response);
+            T respond = condition.apply(state);
+            return respond == null ? null : () -> result.complete(respond);
         }
     }
 
@@ -184,11 +184,11 @@ final class BarrierView implements RecordView {
         }
         BarrierState state = present(id);
         ofName.removeIf(waiter -> {
-            Runnable response = waiter.revision > revision ? null : waiter.evaluate(state);
-            if (response != null) {
-                woken.add(response);
+            Runnable respond = waiter.revision > revision ? null : waiter.evaluate(state);
+            if (respond != null) {
+                woken.add(respond);
             }
-            return response != null;
+            return respond != null;
         });
         if (ofName.isEmpty()) {
             waiting.remove(id);

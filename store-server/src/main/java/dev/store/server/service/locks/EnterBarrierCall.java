@@ -27,7 +27,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     private static final long HELP_NANOS = 1_000_000_000L;
 
     private final BarrierCommands.Party party;
-    private final LockContext parts;
+    private final LockContext context;
     private final long waitMs;
     private volatile long partyRevision;
     private volatile boolean helps;
@@ -35,17 +35,17 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     EnterBarrierCall(
             BarrierCommands.Party party,
             long waitMs,
-            LockContext parts,
+            LockContext context,
             StreamObserver<EnterBarrierResponse> observer) {
-        super(observer, parts.waits(), waitMs);
+        super(observer, context.waitingCalls(), waitMs);
         this.party = party;
-        this.parts = parts;
+        this.context = context;
         this.waitMs = waitMs;
     }
 
     @Override
     void begin() {
-        then(parts.records().commit(BarrierCommands.enter(party)), this::entered);
+        then(context.records().commit(BarrierCommands.enter(party)), this::entered);
     }
 
     private void entered(CommandResult result) {
@@ -61,7 +61,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         }
         if (txn.getResults(1).getRange().getCount() >= party.parties()) {
             CompletableFuture<Map<ByteString, Long>> counted =
-                    parts.barriers().await(party.barrier(), partyRevision, this::counted);
+                    context.barriers().await(party.barrier(), partyRevision, this::counted);
             onCompletion(() -> counted.cancel(false));
             then(counted, all -> then(open(all), opened -> check()));
         } else {
@@ -92,7 +92,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     /** Waits until the parties of the previous round have left. */
     private void awaitClosed(long revision) {
         startTimeout();
-        CompletableFuture<Boolean> closed = parts.barriers()
+        CompletableFuture<Boolean> closed = context.barriers()
                 .await(
                         party.barrier(),
                         revision,
@@ -105,7 +105,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         long since = partyRevision;
         startTimeout();
         help();
-        CompletableFuture<Boolean> opened = parts.barriers().await(party.barrier(), since, state -> {
+        CompletableFuture<Boolean> opened = context.barriers().await(party.barrier(), since, state -> {
             if (state.openSince > since) {
                 return Boolean.TRUE;
             }
@@ -124,7 +124,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     }
 
     private void openIfComplete() {
-        Map<ByteString, Long> all = parts.barriers().read(party.barrier(), this::counted);
+        Map<ByteString, Long> all = context.barriers().read(party.barrier(), this::counted);
         if (!all.isEmpty()) {
             // After a failure, the next run tries again.
             var unused = open(all);
@@ -151,7 +151,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     private CompletableFuture<?> open(Map<ByteString, Long> counted) {
         return counted.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : parts.records().commit(BarrierCommands.open(party, counted));
+                : context.records().commit(BarrierCommands.open(party, counted));
     }
 
     private record PartyState(@Nullable KeyRecord party, boolean open, long revision) {}
@@ -159,7 +159,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
     /** Confirms the state with a linearizable read, so that a party whose lease has expired does not pass. */
     private void check() {
         then(
-                parts.records().reads().brief(ReadOptions.getDefaultInstance(), view -> {
+                context.records().reads().brief(ReadOptions.getDefaultInstance(), view -> {
                     Scope scope = Scope.records(party.barrier().namespace());
                     return new PartyState(
                             view.get(scope.key(party.key()), 0).orElse(null),
@@ -189,7 +189,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
 
     private EnterBarrierResponse passed(long revision) {
         return EnterBarrierResponse.newBuilder()
-                .setHeader(parts.headers().at(revision))
+                .setHeader(context.headers().at(revision))
                 .build();
     }
 
@@ -199,7 +199,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         if (revision == 0) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return parts.records()
+        return context.records()
                 .commit(BarrierCommands.withdraw(party, revision))
                 .thenApply(result -> isInside(result.getTxn(), revision)
                         ? Optional.of(passed(result.getRevision()))
@@ -217,7 +217,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
 
     @Override
     StoreException timeoutError() {
-        int inside = parts.barriers().read(party.barrier(), state -> state.parties.size());
+        int inside = context.barriers().read(party.barrier(), state -> state.parties.size());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "barrier \"" + party.barrier().name() + "\": " + inside + " other parties have entered after " + waitMs

@@ -29,10 +29,10 @@ final class LatchCalls {
     /** A revision that no record has, for a condition that always fails. */
     private static final long NEVER = -1;
 
-    private final LockContext parts;
+    private final LockContext context;
 
-    LatchCalls(LockContext parts) {
-        this.parts = parts;
+    LatchCalls(LockContext context) {
+        this.context = context;
     }
 
     CompletableFuture<CreateLatchResponse> create(Caller caller, CreateLatchRequest request) {
@@ -43,13 +43,13 @@ final class LatchCalls {
         RecordCommand txn = RecordCommand.by(caller)
                 .whenMissing(LockOps.key(key))
                 .then(LockOps.put(key, latch(request.getCount(), request.getCount()), request.getLeaseId()));
-        return parts.records().commit(txn.build()).thenApply(result -> {
+        return context.records().commit(txn.build()).thenApply(result -> {
             if (!result.getTxn().getSucceeded()) {
                 throw new StoreException(
                         ErrorCode.LATCH_EXISTS, "latch \"" + id.name() + "\" already exists (expected: a new name)");
             }
             return CreateLatchResponse.newBuilder()
-                    .setHeader(parts.headers().at(result.getRevision()))
+                    .setHeader(context.headers().at(result.getRevision()))
                     .build();
         });
     }
@@ -77,7 +77,7 @@ final class LatchCalls {
         LockId id = LockRequests.id(caller, request.getName());
         int by = (int) LockRequests.between("by", request.getBy(), 0, Limits.LATCH_COUNT);
         ByteString key = Scope.records(id.namespace()).key(BarrierCommands.latchKey(id.name()));
-        return parts.records()
+        return context.records()
                 .reads()
                 .brief(ReadOptions.getDefaultInstance(), view -> view.get(key, 0)
                         .map(LatchState::of))
@@ -97,7 +97,7 @@ final class LatchCalls {
                     .then(LockOps.change(key, latch(remaining, seen.latch.getCount())))
                     .then(LockOps.read(key));
         }
-        return parts.records().commit(txn.otherwise(LockOps.read(key)).build()).thenCompose(result -> {
+        return context.records().commit(txn.otherwise(LockOps.read(key)).build()).thenCompose(result -> {
             if (result.getTxn().getSucceeded()) {
                 return counted(result, LockOps.found(result.getTxn(), 1));
             }
@@ -124,7 +124,7 @@ final class LatchCalls {
                         found -> BarrierView.parse(found.getValue()).getLatch().getRemaining())
                 .orElse(0);
         return CompletableFuture.completedFuture(CountDownResponse.newBuilder()
-                .setHeader(parts.headers().at(result.getRevision()))
+                .setHeader(context.headers().at(result.getRevision()))
                 .setRemaining(remaining)
                 .build());
     }
@@ -132,12 +132,12 @@ final class LatchCalls {
     CompletableFuture<DeleteLatchResponse> delete(Caller caller, DeleteLatchRequest request) {
         LockId id = LockRequests.id(caller, request.getName());
         RecordCommand txn = RecordCommand.by(caller).then(LockOps.delete(BarrierCommands.latchKey(id.name())));
-        return parts.records().commit(txn.build()).thenApply(result -> {
+        return context.records().commit(txn.build()).thenApply(result -> {
             if (result.getTxn().getResults(0).getDelete().getDeleted() == 0) {
                 throw notFound(id);
             }
             return DeleteLatchResponse.newBuilder()
-                    .setHeader(parts.headers().at(result.getRevision()))
+                    .setHeader(context.headers().at(result.getRevision()))
                     .build();
         });
     }

@@ -15,23 +15,23 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
     private final BarrierCommands.Party party;
-    private final LockContext parts;
+    private final LockContext context;
     private final long waitMs;
 
     LeaveBarrierCall(
             BarrierCommands.Party party,
             long waitMs,
-            LockContext parts,
+            LockContext context,
             StreamObserver<LeaveBarrierResponse> observer) {
-        super(observer, parts.waits(), waitMs);
+        super(observer, context.waitingCalls(), waitMs);
         this.party = party;
-        this.parts = parts;
+        this.context = context;
         this.waitMs = waitMs;
     }
 
     @Override
     void begin() {
-        then(parts.records().commit(BarrierCommands.leave(party)), this::left);
+        then(context.records().commit(BarrierCommands.leave(party)), this::left);
     }
 
     private void left(CommandResult result) {
@@ -43,7 +43,7 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
             return;
         }
         startTimeout();
-        CompletableFuture<Long> empty = parts.barriers()
+        CompletableFuture<Long> empty = context.barriers()
                 .await(
                         party.barrier(),
                         result.getRevision(),
@@ -54,7 +54,7 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
 
     private void done(long revision) {
         respond(LeaveBarrierResponse.newBuilder()
-                .setHeader(parts.headers().at(revision))
+                .setHeader(context.headers().at(revision))
                 .build());
     }
 
@@ -65,7 +65,7 @@ final class LeaveBarrierCall extends WaitingCall<LeaveBarrierResponse> {
 
     @Override
     StoreException timeoutError() {
-        int inside = parts.barriers().read(party.barrier(), state -> state.parties.size());
+        int inside = context.barriers().read(party.barrier(), state -> state.parties.size());
         return new StoreException(
                 ErrorCode.WAIT_TIMEOUT,
                 "barrier \"" + party.barrier().name() + "\": " + inside + " parties have not left after " + waitMs

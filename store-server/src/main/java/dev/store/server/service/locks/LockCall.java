@@ -31,7 +31,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     private static final int ATTACH_TRIES = 8;
 
     private final AcquireRequest request;
-    private final LockContext parts;
+    private final LockContext context;
     private volatile @Nullable QueuePosition place;
     private volatile boolean keepsLease;
 
@@ -44,23 +44,23 @@ final class LockCall extends WaitingCall<LockResponse> {
      */
     private record QueuePosition(long token, long ownerRevision, boolean mayWithdraw) {}
 
-    LockCall(AcquireRequest request, LockContext parts, StreamObserver<LockResponse> observer) {
-        super(observer, parts.waits(), request.waitMs());
+    LockCall(AcquireRequest request, LockContext context, StreamObserver<LockResponse> observer) {
+        super(observer, context.waitingCalls(), request.waitMs());
         this.request = request;
-        this.parts = parts;
+        this.context = context;
     }
 
     @Override
     void begin() {
         if (request.waitMs() == 0 && request.queue().kind() == LockQueue.Kind.SEMAPHORE) {
-            then(parts.records().fresh(ReadOptions.getDefaultInstance()), revision -> trySemaphore());
+            then(context.records().fresh(ReadOptions.getDefaultInstance()), revision -> trySemaphore());
         } else {
             enterIfThereIsRoom();
         }
     }
 
     private void enterIfThereIsRoom() {
-        int size = parts.queues().read(request.lock(), WaitQueue::size);
+        int size = context.queues().read(request.lock(), WaitQueue::size);
         if (size >= dev.store.api.Limits.LOCK_QUEUE) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
@@ -71,13 +71,13 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private void trySemaphore() {
-        boolean full = parts.queues()
+        boolean full = context.queues()
                 .read(
                         request.lock(),
                         queue -> queue.permits() == request.queue().permits() && queue.holders() >= queue.permits());
         if (full) {
             // The owner may already hold one of the permits.
-            then(parts.records().reads().brief(ReadOptions.getDefaultInstance(), this::owner), owner -> {
+            then(context.records().reads().brief(ReadOptions.getDefaultInstance(), this::owner), owner -> {
                 if (owner == null) {
                     fail(timeoutError());
                 } else {
@@ -90,7 +90,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private void enter() {
-        then(parts.records().commit(LockCommands.enter(request)), this::entered);
+        then(context.records().commit(LockCommands.enter(request)), this::entered);
     }
 
     private void entered(CommandResult result) {
@@ -147,7 +147,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         }
         // A try-lock must not displace a waiting call.
         then(
-                parts.records()
+                context.records()
                         .reads()
                         .brief(ReadOptions.getDefaultInstance(), view -> holds(view, owner.getCreateRevision())),
                 holds -> {
@@ -160,7 +160,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     }
 
     private void takeOwnership(KeyValue owner, int attempt, Runnable gone) {
-        then(parts.records().commit(LockCommands.attach(request, owner)), result -> {
+        then(context.records().commit(LockCommands.attach(request, owner)), result -> {
             if (result.getTxn().getSucceeded()) {
                 setPosition(new QueuePosition(owner.getCreateRevision(), result.getRevision(), false));
                 check();
@@ -188,7 +188,7 @@ final class LockCall extends WaitingCall<LockResponse> {
         QueuePosition position = position();
         startTimeout();
         keepOwnLease();
-        CompletableFuture<QueueView.WaitOutcome> turn = parts.queues().await(request.lock(), position.token);
+        CompletableFuture<QueueView.WaitOutcome> turn = context.queues().await(request.lock(), position.token);
         onCompletion(() -> turn.cancel(false));
         then(turn, outcome -> {
             switch (outcome) {
@@ -208,7 +208,7 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     private void renewOwnLease() {
         // A failure is noticed when the lease expires and the entry disappears.
-        var unused = parts.replica()
+        var unused = context.replica()
                 .keepAlive(request.lock().namespace(), java.util.List.of(request.leaseId()))
                 .whenComplete((reply, failure) -> later(request.ttlMs() * 1_000_000L / 3, this::renewOwnLease));
     }
@@ -225,7 +225,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     private void check() {
         QueuePosition position = position();
         then(
-                parts.records()
+                context.records()
                         .reads()
                         .brief(
                                 ReadOptions.getDefaultInstance(),
@@ -258,7 +258,7 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     private void grant(long revision) {
         respond(LockResponse.newBuilder()
-                .setHeader(parts.headers().at(revision))
+                .setHeader(context.headers().at(revision))
                 .setToken(position().token)
                 .setLeaseId(request.leaseId())
                 .build());
@@ -274,24 +274,24 @@ final class LockCall extends WaitingCall<LockResponse> {
         if (position == null || !position.mayWithdraw) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return parts.records()
+        return context.records()
                 .commit(LockCommands.withdraw(request, position.token, position.ownerRevision))
                 .thenCompose(result -> result.getTxn().getSucceeded() && request.ownLease()
-                        ? revokeLease(parts, request.caller(), request.leaseId())
+                        ? revokeLease(context, request.caller(), request.leaseId())
                         : CompletableFuture.completedFuture(null))
                 .thenApply(done -> Optional.empty());
     }
 
     /** Revokes a lease that was granted together with an entry. It may have expired already. */
-    static CompletableFuture<?> revokeLease(LockContext parts, Caller caller, long leaseId) {
-        return parts.records()
+    static CompletableFuture<?> revokeLease(LockContext context, Caller caller, long leaseId) {
+        return context.records()
                 .commit(RecordCommand.by(caller.with(null)).revoke(leaseId).build())
                 .handle((done, failure) -> null);
     }
 
     @Override
     StoreException timeoutError() {
-        QueueEntry holder = parts.queues().read(request.lock(), WaitQueue::first);
+        QueueEntry holder = context.queues().read(request.lock(), WaitQueue::first);
         return LockErrors.timeout(request, holder);
     }
 

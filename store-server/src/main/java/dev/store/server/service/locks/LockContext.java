@@ -14,7 +14,7 @@ import dev.store.server.core.records.Records;
  * @param headers builds response headers
  * @param queues the view of lock queues
  * @param barriers the view of barriers and latches
- * @param waits the waiting calls
+ * @param waitingCalls the waiting calls
  */
 record LockContext(
         Records records,
@@ -23,4 +23,4 @@ record LockContext(
         ResponseHeaders headers,
         QueueView queues,
         BarrierView barriers,
-        WaitingCalls waits) {}
+        WaitingCalls waitingCalls) {}

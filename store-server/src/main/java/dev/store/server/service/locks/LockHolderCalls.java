@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of a lock holder: unlock, renew and proclaim. */
 final class LockHolderCalls {
-    private final LockContext parts;
+    private final LockContext context;
     private final LockReads reads;
 
-    LockHolderCalls(LockContext parts, LockReads reads) {
-        this.parts = parts;
+    LockHolderCalls(LockContext context, LockReads reads) {
+        this.context = context;
         this.reads = reads;
     }
 
@@ -53,7 +53,7 @@ final class LockHolderCalls {
         return reads.queueOf(id, token, ownerKey)
                 // Commit even if there is no such entry, because an earlier attempt of the same operation may have
                 // removed it.
-                .thenCompose(queue -> parts.records()
+                .thenCompose(queue -> context.records()
                         .commit(LockCommands.unlock(caller, id, ownerKey, token, queue.orElse(LockQueue.EXCLUSIVE))))
                 .thenApply(result -> {
                     TxnResult txn = result.getTxn();
@@ -62,7 +62,7 @@ final class LockHolderCalls {
                     }
                     revokeOwnLease(caller, txn);
                     return UnlockResponse.newBuilder()
-                            .setHeader(parts.headers().at(result.getRevision()))
+                            .setHeader(context.headers().at(result.getRevision()))
                             .build();
                 });
     }
@@ -71,7 +71,7 @@ final class LockHolderCalls {
         for (KeyValue owner : unlocked.getResults(0).getDelete().getPreviousList()) {
             if (LockOps.owner(owner.getValue()).getOwnLease()) {
                 // Nothing is attached to the lease any more. If the revocation fails, the lease expires.
-                var unused = LockCall.revokeLease(parts, caller, owner.getLeaseId());
+                var unused = LockCall.revokeLease(context, caller, owner.getLeaseId());
             }
         }
     }
@@ -85,7 +85,7 @@ final class LockHolderCalls {
             LockEntry entry = found.filter(held -> held.keyRecord().leaseId() == request.getLeaseId()
                             && held.waiter().getOwner().equals(owner))
                     .orElseThrow(() -> LockGuards.notHeld(id.name(), token, found));
-            return parts.leases()
+            return context.leases()
                     .keepAlive(
                             caller,
                             LocksGrpc.getRenewLockMethod().getFullMethodName(),
@@ -96,7 +96,7 @@ final class LockHolderCalls {
                             throw LockGuards.notHeld(id.name(), token, Optional.empty());
                         }
                         return RenewLockResponse.newBuilder()
-                                .setHeader(parts.headers().at(reply.getRevision()))
+                                .setHeader(context.headers().at(reply.getRevision()))
                                 .setTtlMs(ttlMs)
                                 .build();
                     });
@@ -110,9 +110,9 @@ final class LockHolderCalls {
         return holding(id, token)
                 // Commit even if the entry does not hold the lock, because an earlier attempt of the same operation may
                 // have succeeded.
-                .thenCompose(found -> parts.records().commit(proclaim(caller, id, token, found.orElse(null), request)))
+                .thenCompose(found -> context.records().commit(proclaim(caller, id, token, found.orElse(null), request)))
                 .thenApply(result -> ProclaimResponse.newBuilder()
-                        .setHeader(parts.headers().at(result.getRevision()))
+                        .setHeader(context.headers().at(result.getRevision()))
                         .build());
     }
 
@@ -134,7 +134,7 @@ final class LockHolderCalls {
     }
 
     private CompletableFuture<Optional<LockEntry>> holding(LockId id, long token) {
-        return parts.records()
+        return context.records()
                 .reads()
                 .brief(
                         ReadOptions.getDefaultInstance(),

@@ -17,7 +17,7 @@ public final class LockModule implements ServerModule {
     private volatile @Nullable Open open;
 
     /** This member's waiting calls and observers. */
-    private record Open(WaitingCalls waits, ObserveStreams observers) {}
+    private record Open(WaitingCalls waitingCalls, ObserveStreams observers) {}
 
     @Override
     public List<RecordView> views() {
@@ -25,19 +25,19 @@ public final class LockModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        WaitingCalls waits = new WaitingCalls(core.threads().timer());
-        LockContext parts = new LockContext(
-                core.records(),
-                core.replica(),
-                new LeaseAuthorizer(core.replica(), core.reads(), core.authorizer()),
-                core.headers(),
+    public void open(ServerContext serverContext, Ports ports) {
+        WaitingCalls waitingCalls = new WaitingCalls(serverContext.threads().timer());
+        LockContext context = new LockContext(
+                serverContext.records(),
+                serverContext.replica(),
+                new LeaseAuthorizer(serverContext.replica(), serverContext.reads(), serverContext.authorizer()),
+                serverContext.headers(),
                 queues,
                 barriers,
-                waits);
-        ObserveStreams observers = new ObserveStreams(parts);
-        open = new Open(waits, observers);
-        ports.grpc().add(new LockService(parts, observers, core.quotas()));
+                waitingCalls);
+        ObserveStreams observers = new ObserveStreams(context);
+        open = new Open(waitingCalls, observers);
+        ports.grpc().add(new LockService(context, observers, serverContext.quotas()));
     }
 
     @Override
@@ -53,7 +53,7 @@ public final class LockModule implements ServerModule {
     public void onLeaderLost(StoreException cause) {
         Open callers = open;
         if (callers != null) {
-            callers.waits.failAll(cause);
+            callers.waitingCalls.failAll(cause);
             callers.observers.closeAll(cause);
         }
     }
@@ -63,7 +63,7 @@ public final class LockModule implements ServerModule {
     public void stop() {
         Open callers = open;
         if (callers != null) {
-            callers.waits.stop();
+            callers.waitingCalls.stop();
             callers.observers.stop();
         }
     }

@@ -18,19 +18,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves the read-only lock requests: verify, describe and list. */
 final class LockReads {
-    private final LockContext parts;
+    private final LockContext context;
 
-    LockReads(LockContext parts) {
-        this.parts = parts;
+    LockReads(LockContext context) {
+        this.context = context;
     }
 
     CompletableFuture<VerifyLockResponse> verify(Caller caller, VerifyLockRequest request) {
         LockId id = LockRequests.id(caller, request.getName());
         long token = LockRequests.token(request.getToken());
-        return parts.records().reads().brief(ReadOptions.getDefaultInstance(), view -> {
+        return context.records().reads().brief(ReadOptions.getDefaultInstance(), view -> {
             Optional<LockGuards.LockEntry> entry = LockGuards.holding(view, id.namespace(), id.name(), token);
             VerifyLockResponse.Builder response = VerifyLockResponse.newBuilder()
-                    .setHeader(parts.headers().at(view.revision()))
+                    .setHeader(context.headers().at(view.revision()))
                     .setHeld(entry.isPresent());
             entry.or(() -> LockGuards.firstHolder(view, id.namespace(), id.name()))
                     .ifPresent(found -> response.setHolder(
@@ -42,10 +42,10 @@ final class LockReads {
     CompletableFuture<DescribeLockResponse> describe(Caller caller, DescribeLockRequest request) {
         LockId id = LockRequests.id(caller, request.getName());
         int limit = LockRequests.limit(request.getLimit());
-        return parts.records().fresh(request.getRead()).thenApply(revision -> parts.queues()
+        return context.records().fresh(request.getRead()).thenApply(revision -> context.queues()
                 .read(id, queue -> {
                     DescribeLockResponse.Builder response = DescribeLockResponse.newBuilder()
-                            .setHeader(parts.headers().at(revision))
+                            .setHeader(context.headers().at(revision))
                             .setHolderCount(queue.holders())
                             .setWaiterCount(queue.size() - queue.holders())
                             .setPermits(queue.permits());
@@ -63,15 +63,15 @@ final class LockReads {
             LockGuards.lockName("after", request.getAfter());
         }
         int limit = LockRequests.limit(request.getLimit());
-        return parts.records().fresh(request.getRead()).thenApply(revision -> {
-            List<LockSummary> found = parts.queues()
+        return context.records().fresh(request.getRead()).thenApply(revision -> {
+            List<LockSummary> found = context.queues()
                     .list(
                             new LockId(caller.namespace(), request.getAfter()),
                             request.getPrefix(),
                             limit + 1,
                             LockReads::summary);
             return ListLocksResponse.newBuilder()
-                    .setHeader(parts.headers().at(revision))
+                    .setHeader(context.headers().at(revision))
                     .addAllLocks(found.subList(0, Math.min(limit, found.size())))
                     .setMore(found.size() > limit)
                     .build();
@@ -92,18 +92,18 @@ final class LockReads {
 
     /** The token of an owner's entry, whether it holds or waits. */
     CompletableFuture<Optional<Long>> tokenOf(LockId id, com.google.protobuf.ByteString ownerKey) {
-        return parts.records().reads().brief(ReadOptions.getDefaultInstance(), view -> view.get(
+        return context.records().reads().brief(ReadOptions.getDefaultInstance(), view -> view.get(
                         dev.store.raft.keyspace.Scope.records(id.namespace()).key(ownerKey), 0)
                 .map(KeyRecord::createRevision));
     }
 
     /** Finds the queue of an entry in the view, or else in the keyspace. */
     CompletableFuture<Optional<LockQueue>> queueOf(LockId id, long token, com.google.protobuf.ByteString ownerKey) {
-        QueueEntry known = parts.queues().read(id, queue -> queue.get(token));
+        QueueEntry known = context.queues().read(id, queue -> queue.get(token));
         if (known != null) {
             return CompletableFuture.completedFuture(Optional.of(known.queue()));
         }
-        return parts.records().reads().brief(ReadOptions.getDefaultInstance(), view -> view.get(
+        return context.records().reads().brief(ReadOptions.getDefaultInstance(), view -> view.get(
                         dev.store.raft.keyspace.Scope.records(id.namespace()).key(ownerKey), 0)
                 .map(found -> LockQueue.of(LockOps.owner(found.value()).getQueue())));
     }

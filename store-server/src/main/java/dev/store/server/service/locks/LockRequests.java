@@ -37,8 +37,8 @@ final class LockRequests {
     }
 
     static int limit(int limit) {
-        int asked = (int) between("limit", limit, 0, 1_000);
-        return asked == 0 ? 1_000 : asked;
+        int requested = (int) between("limit", limit, 0, 1_000);
+        return requested == 0 ? 1_000 : requested;
     }
 
     static long between(String field, long value, long min, long max) {

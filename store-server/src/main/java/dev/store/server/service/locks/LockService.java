@@ -26,20 +26,20 @@ import java.util.function.Function;
 
 /** The {@code store.v1.Locks} service: validates requests and dispatches them. */
 final class LockService implements BindableService {
-    private final LockContext parts;
+    private final LockContext context;
     private final ObserveStreams observers;
     private final Quotas quotas;
     private final LockReads reads;
     private final LockHolderCalls holds;
     private final LatchCalls latches;
 
-    LockService(LockContext parts, ObserveStreams observers, Quotas quotas) {
+    LockService(LockContext context, ObserveStreams observers, Quotas quotas) {
         this.quotas = quotas;
-        this.parts = parts;
+        this.context = context;
         this.observers = observers;
-        this.reads = new LockReads(parts);
-        this.holds = new LockHolderCalls(parts, reads);
-        this.latches = new LatchCalls(parts);
+        this.reads = new LockReads(context);
+        this.holds = new LockHolderCalls(context, reads);
+        this.latches = new LatchCalls(context);
     }
 
     @Override
@@ -75,7 +75,7 @@ final class LockService implements BindableService {
     }
 
     private void lock(Caller caller, LockRequest request, ServerCallStreamObserver<LockResponse> call) {
-        new LockCall(LockRequests.lock(caller, request), parts, call).start();
+        new LockCall(LockRequests.lock(caller, request), context, call).start();
     }
 
     private void observe(
@@ -88,14 +88,14 @@ final class LockService implements BindableService {
             Caller caller, EnterBarrierRequest request, ServerCallStreamObserver<EnterBarrierResponse> call) {
         LockId id = LockRequests.id(caller, request.getName());
         BarrierCommands.Party party = party(caller, id, request.getOwner(), request.getLeaseId(), request.getParties());
-        new EnterBarrierCall(party, LockRequests.waitMs(request.getWaitMs()), parts, call).start();
+        new EnterBarrierCall(party, LockRequests.waitMs(request.getWaitMs()), context, call).start();
     }
 
     private void leaveBarrier(
             Caller caller, LeaveBarrierRequest request, ServerCallStreamObserver<LeaveBarrierResponse> call) {
         LockId id = LockRequests.id(caller, request.getName());
         BarrierCommands.Party party = party(caller, id, request.getOwner(), request.getLeaseId(), request.getParties());
-        new LeaveBarrierCall(party, LockRequests.waitMs(request.getWaitMs()), parts, call).start();
+        new LeaveBarrierCall(party, LockRequests.waitMs(request.getWaitMs()), context, call).start();
     }
 
     private static BarrierCommands.Party party(Caller caller, LockId id, String owner, long leaseId, int parties) {
@@ -108,6 +108,6 @@ final class LockService implements BindableService {
     private void awaitLatch(
             Caller caller, AwaitLatchRequest request, ServerCallStreamObserver<AwaitLatchResponse> call) {
         LockId id = LockRequests.id(caller, request.getName());
-        new AwaitLatchCall(id, LockRequests.waitMs(request.getWaitMs()), parts, call).start();
+        new AwaitLatchCall(id, LockRequests.waitMs(request.getWaitMs()), context, call).start();
     }
 }

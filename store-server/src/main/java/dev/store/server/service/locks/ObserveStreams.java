@@ -10,33 +10,33 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The open streams that observe lock holders on this member. */
 final class ObserveStreams {
-    private final LockContext parts;
+    private final LockContext context;
     private final Map<ObserveStream, LockId> open = new ConcurrentHashMap<>();
     private volatile boolean stopped;
 
-    ObserveStreams(LockContext parts) {
-        this.parts = parts;
+    ObserveStreams(LockContext context) {
+        this.context = context;
     }
 
     void open(LockId id, ServerCallStreamObserver<ObserveLockResponse> call) {
-        ObserveStream stream = new ObserveStream(parts.headers(), call);
+        ObserveStream stream = new ObserveStream(context.headers(), call);
         call.setOnReadyHandler(stream::onReady);
         call.setOnCancelHandler(() -> {
             stream.end(null);
             open.remove(stream);
-            parts.queues().unobserve(id, stream);
+            context.queues().unobserve(id, stream);
         });
         open.put(stream, id);
         // The first message must be at least as recent as the request.
-        var unused = parts.records().fresh(ReadOptions.getDefaultInstance()).whenComplete((revision, failure) -> {
+        var unused = context.records().fresh(ReadOptions.getDefaultInstance()).whenComplete((revision, failure) -> {
             if (failure != null) {
                 open.remove(stream);
                 stream.end(GrpcErrors.toGrpc(failure));
                 return;
             }
-            parts.queues().observe(id, stream);
+            context.queues().observe(id, stream);
             if (call.isCancelled() || !open.containsKey(stream)) {
-                parts.queues().unobserve(id, stream);
+                context.queues().unobserve(id, stream);
             }
         });
         if (stopped) {
@@ -53,7 +53,7 @@ final class ObserveStreams {
     void closeAll(StoreException cause) {
         open.forEach((stream, id) -> {
             open.remove(stream);
-            parts.queues().unobserve(id, stream);
+            context.queues().unobserve(id, stream);
             stream.end(GrpcErrors.toGrpc(cause));
         });
     }

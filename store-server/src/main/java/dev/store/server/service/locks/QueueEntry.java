@@ -19,7 +19,7 @@ import dev.store.server.core.records.RecordCreator;
  * @param leaseId the lease that it is attached to
  * @param sinceMs the leader's time at its creation, in ms since 1970
  * @param revision the revision of its last change
- * @param maker the caller that created it
+ * @param creator the caller that created it
  */
 record QueueEntry(
         long token,
@@ -29,7 +29,7 @@ record QueueEntry(
         ByteString value,
         long sinceMs,
         long revision,
-        RecordCreator maker) {
+        RecordCreator creator) {
 
     /** The estimated heap size. */
     int sizeBytes() {
@@ -65,9 +65,9 @@ record QueueEntry(
                 .setValue(value)
                 .setSinceMs(sinceMs)
                 .setValueRevision(revision)
-                .setPrincipal(maker.principal())
-                .setFromAddress(maker.address())
-                .setFromInterface(maker.via())
+                .setPrincipal(creator.principal())
+                .setFromAddress(creator.address())
+                .setFromInterface(creator.via())
                 .build();
     }
 
@@ -78,9 +78,9 @@ record QueueEntry(
                 .setLeaseId(leaseId)
                 .setMode(mode())
                 .setSinceMs(sinceMs)
-                .setPrincipal(maker.principal())
-                .setFromAddress(maker.address())
-                .setFromInterface(maker.via())
+                .setPrincipal(creator.principal())
+                .setFromAddress(creator.address())
+                .setFromInterface(creator.via())
                 .build();
     }
 

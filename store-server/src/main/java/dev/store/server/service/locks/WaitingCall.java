@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class WaitingCall<R> {
     private final ServerCallStreamObserver<R> observer;
-    private final WaitingCalls waits;
+    private final WaitingCalls waitingCalls;
     private final long deadlineNanos;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final AtomicBoolean timing = new AtomicBoolean();
     private volatile @Nullable Future<?> clock;
     private volatile @Nullable Runnable cleanup;
 
-    WaitingCall(StreamObserver<R> observer, WaitingCalls waits, long waitMs) {
+    WaitingCall(StreamObserver<R> observer, WaitingCalls waitingCalls, long waitMs) {
         this.observer = (ServerCallStreamObserver<R>) observer;
-        this.waits = waits;
+        this.waitingCalls = waitingCalls;
         this.deadlineNanos = System.nanoTime() + waitMs * 1_000_000L;
     }
 
@@ -40,7 +40,7 @@ abstract class WaitingCall<R> {
             }
         }));
         step(() -> {
-            waits.admit(this);
+            waitingCalls.admit(this);
             begin();
         });
     }
@@ -74,7 +74,7 @@ abstract class WaitingCall<R> {
     /** Runs an action after a delay, unless the call has completed by then. */
     final void later(long delayNanos, Runnable action) {
         try {
-            var unused = waits.after(delayNanos, () -> {
+            var unused = waitingCalls.after(delayNanos, () -> {
                 if (!isCompleted()) {
                     step(action);
                 }
@@ -90,7 +90,7 @@ abstract class WaitingCall<R> {
             return;
         }
         try {
-            clock = waits.after(deadlineNanos - System.nanoTime(), () -> step(this::onTimeout));
+            clock = waitingCalls.after(deadlineNanos - System.nanoTime(), () -> step(this::onTimeout));
         } catch (RejectedExecutionException e) {
             stop();
         }
@@ -170,7 +170,7 @@ abstract class WaitingCall<R> {
             return false;
         }
         stopClock();
-        waits.ended(this);
+        waitingCalls.ended(this);
         Runnable action = cleanup;
         if (action != null) {
             action.run();

@@ -30,12 +30,12 @@ import java.util.concurrent.CompletableFuture;
 /** The {@code store.v1.Cluster} service: lists, adds, promotes and removes members, and transfers leadership. */
 public final class ClusterService implements BindableService {
     private final Replica replica;
-    private final MemberStatusCollector survey;
+    private final MemberStatusCollector statusCollector;
     private final ResponseHeaders headers;
 
-    public ClusterService(Replica replica, MemberStatusCollector survey, ResponseHeaders headers) {
+    public ClusterService(Replica replica, MemberStatusCollector statusCollector, ResponseHeaders headers) {
         this.replica = replica;
-        this.survey = survey;
+        this.statusCollector = statusCollector;
         this.headers = headers;
     }
 
@@ -63,7 +63,7 @@ public final class ClusterService implements BindableService {
     }
 
     private CompletableFuture<MembersResponse> members(Caller caller, MembersRequest request) {
-        return survey.members().thenApply(members -> MembersResponse.newBuilder()
+        return statusCollector.members().thenApply(members -> MembersResponse.newBuilder()
                 .setHeader(headers.now())
                 .addAllMembers(members)
                 .build());
@@ -106,7 +106,7 @@ public final class ClusterService implements BindableService {
 
     private CompletableFuture<MemberChangeResponse> change(Caller caller, MembershipChange.Builder change) {
         return replica.changeMembership(change.setAsker(caller.asker()).build(), CallDeadline.remaining())
-                .thenCompose(done -> survey.members())
+                .thenCompose(done -> statusCollector.members())
                 .thenApply(members -> MemberChangeResponse.newBuilder()
                         .setHeader(headers.now())
                         .addAllMembers(members)

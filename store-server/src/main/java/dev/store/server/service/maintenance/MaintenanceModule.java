@@ -7,11 +7,11 @@ import dev.store.server.core.module.ServerModule;
 /** The server module for cluster membership and maintenance. */
 public final class MaintenanceModule implements ServerModule {
     @Override
-    public void open(ServerContext core, Ports ports) {
-        MemberStatusCollector survey = new MemberStatusCollector(core.replica(), core.members(), core.statusReporter());
+    public void open(ServerContext context, Ports ports) {
+        MemberStatusCollector statusCollector = new MemberStatusCollector(context.replica(), context.members(), context.statusReporter());
         ports.grpc()
-                .add(new ClusterService(core.replica(), survey, core.headers()))
+                .add(new ClusterService(context.replica(), statusCollector, context.headers()))
                 .add(new MaintenanceService(
-                        core.replica(), core.reads(), core.headers(), core.statusReporter(), core.snapshots()));
+                        context.replica(), context.reads(), context.headers(), context.statusReporter(), context.snapshots()));
     }
 }

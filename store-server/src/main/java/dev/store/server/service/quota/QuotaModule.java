@@ -17,8 +17,8 @@ public final class QuotaModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        view.attach(core.quotas());
-        ports.grpc().add(new QuotaService(core));
+    public void open(ServerContext context, Ports ports) {
+        view.attach(context.quotas());
+        ports.grpc().add(new QuotaService(context));
     }
 }

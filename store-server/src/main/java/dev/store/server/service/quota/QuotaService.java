@@ -53,14 +53,14 @@ final class QuotaService implements BindableService {
     private final Records records;
     private final BulkReads reads;
     private final ResponseHeaders headers;
-    private final UsageReport uses;
+    private final UsageReport usageReport;
 
-    QuotaService(ServerContext core) {
-        authorizer = core.authorizer();
-        records = core.records();
-        reads = new BulkReads(core.reads());
-        headers = core.headers();
-        uses = new UsageReport(core.quotas());
+    QuotaService(ServerContext context) {
+        authorizer = context.authorizer();
+        records = context.records();
+        reads = new BulkReads(context.reads());
+        headers = context.headers();
+        usageReport = new UsageReport(context.quotas());
     }
 
     @Override
@@ -121,7 +121,7 @@ final class QuotaService implements BindableService {
                         && maySee(authorizer.permissions(caller), namespace);
         return reads.read(ReadOptions.getDefaultInstance(), view -> ListQuotasResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
-                .addAllNamespaces(uses.list(view, request.getAll(), wanted))
+                .addAllNamespaces(usageReport.list(view, request.getAll(), wanted))
                 .build());
     }
 }

@@ -24,8 +24,8 @@ import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.CanaryPolicy;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.HostTable;
-import dev.store.server.core.traffic.PolicyNotes;
 import dev.store.server.core.traffic.PolicyParser;
+import dev.store.server.core.traffic.PolicyWarnings;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.LinkedHashSet;
@@ -42,14 +42,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains where a traffic policy routes a call, and why. */
 final class RouteExplainer {
-    private final PolicyParser rule;
+    private final PolicyParser parser;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
     private final Authorizer authorizer;
 
     /** @param authorizer decides which services the caller may read */
-    RouteExplainer(PolicyParser rule, TrafficPolicies policies, ServiceDirectory services, Authorizer authorizer) {
-        this.rule = rule;
+    RouteExplainer(PolicyParser parser, TrafficPolicies policies, ServiceDirectory services, Authorizer authorizer) {
+        this.parser = parser;
         this.policies = policies;
         this.services = services;
         this.authorizer = authorizer;
@@ -117,7 +117,7 @@ final class RouteExplainer {
         if (policy.hasTls()) {
             notes.add(encryption(policy));
         }
-        notes.addAll(PolicyNotes.of(policy));
+        notes.addAll(PolicyWarnings.of(policy));
         notes.addAll(resolved.notes());
         if (request.getPath().isEmpty()) {
             destinations.notesOfAll(notes);
@@ -187,7 +187,7 @@ final class RouteExplainer {
             Caller caller, TrafficExplainRequest request, TrafficExplainResponse.Builder response, Set<String> notes) {
         if (!request.getPolicy().isEmpty()) {
             // JSON is YAML too.
-            return rule.readDraft(
+            return parser.readDraft(
                     request.getService(),
                     ConfigType.CONFIG_TYPE_YAML,
                     ByteString.copyFromUtf8(request.getPolicy()),
@@ -195,10 +195,10 @@ final class RouteExplainer {
         }
         TrafficVersion version = policies.policyFor(
                 CanaryCandidate.ofTrafficCaller(request.getCaller(), ""), caller.namespace(), request.getService());
-        CanaryPolicy gray = policies.canaries(caller.namespace()).get(request.getService());
-        if (gray != null) {
-            notes.add("version " + gray.version().getVersion() + " is in a canary release, which "
-                    + (gray.version().equals(version) ? "selects" : "does not select") + " this caller");
+        CanaryPolicy canary = policies.canaries(caller.namespace()).get(request.getService());
+        if (canary != null) {
+            notes.add("version " + canary.version().getVersion() + " is in a canary release, which "
+                    + (canary.version().equals(version) ? "selects" : "does not select") + " this caller");
         }
         if (version == null) {
             notes.add(request.getService() + " has no traffic policy");

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 
 /** The server module for traffic policies. */
 public final class TrafficModule implements ServerModule {
-    private final PolicyParser rule;
+    private final PolicyParser parser;
     private final PolicyView policies;
     private final ServiceDirectory services;
     private final PolicyWatches watches;
@@ -22,13 +22,13 @@ public final class TrafficModule implements ServerModule {
     /**
      * Creates the module.
      *
-     * @param rule parses policies
+     * @param parser parses policies
      * @param policies the view of all policies, which other modules share
      * @param services the known services
      * @param executor runs the send loops of watches
      */
-    public TrafficModule(PolicyParser rule, PolicyView policies, ServiceDirectory services, Executor executor) {
-        this.rule = rule;
+    public TrafficModule(PolicyParser parser, PolicyView policies, ServiceDirectory services, Executor executor) {
+        this.parser = parser;
         this.policies = policies;
         this.services = services;
         this.watches = new PolicyWatches(policies, executor);
@@ -41,10 +41,10 @@ public final class TrafficModule implements ServerModule {
     }
 
     @Override
-    public void open(ServerContext core, Ports ports) {
-        RouteExplainer explainer = new RouteExplainer(rule, policies, services, core.authorizer());
+    public void open(ServerContext context, Ports ports) {
+        RouteExplainer explainer = new RouteExplainer(parser, policies, services, context.authorizer());
         ports.grpc()
-                .add(new TrafficService(policies, core.records(), core.headers(), explainer, watches, core.quotas())
+                .add(new TrafficService(policies, context.records(), context.headers(), explainer, watches, context.quotas())
                         .bound());
     }
 

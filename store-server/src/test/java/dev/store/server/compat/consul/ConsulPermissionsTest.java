@@ -35,7 +35,7 @@ class ConsulPermissionsTest extends OneNode {
                 for (String caller : CallerKinds.ALL) {
                     String path = "/v1/" + route.getKey()
                             + (route.getKey().endsWith("/") ? name(route.getKey(), caller) : "");
-                    passed.add(RawHttp.isAllowed(http.response(
+                    passed.add(RawHttp.isAllowed(http.send(
                             method.name(), path + "?enable=true&recurse=true", caller, body(route.getKey(), caller))));
                 }
                 wrong.add(table.compare("/v1/" + route.getKey() + ":" + method, passed));

@@ -272,7 +272,7 @@ class ConsulTeamsTest {
 
         // Bytes that the client did not escape.
         assertThatThrownBy(() -> PercentDecoder.path("aÿb")).hasMessageContaining("UTF-8");
-        assertThat(new RawHttp(cluster.node(0)).response("PUT", "/v1/kv/grün", "root", "1"))
+        assertThat(new RawHttp(cluster.node(0)).send("PUT", "/v1/kv/grün", "root", "1"))
                 .contains(" 200 ");
         ok(root.get("kv/gr%C3%BCn"));
     }

@@ -60,15 +60,15 @@ class ConsulTokensTest extends OneNode {
     void aTokenHasThePermissionsOfItsRoles() {
         String token = secured();
         int port = node().server().clientPort();
-        ConsulClient nobody = new ConsulClient(port);
+        ConsulClient anonymous = new ConsulClient(port);
         ConsulClient app = new ConsulClient(port, token);
 
         assertThat(app.put("kv/app/a?flags=1", "1").body()).isEqualTo("true");
         assertThat(app.get("kv/app/a?raw").body()).isEqualTo("1");
-        assertThat(nobody.get("kv/app/a?raw&token=" + token).body()).isEqualTo("1");
+        assertThat(anonymous.get("kv/app/a?raw&token=" + token).body()).isEqualTo("1");
         assertThat(app.put("kv/other", "1").status()).isEqualTo(403);
-        assertThat(nobody.get("kv/app/a").status()).isEqualTo(403);
-        assertThat(nobody.get("kv/app/?recurse&index=1&wait=5s").status()).isEqualTo(403);
+        assertThat(anonymous.get("kv/app/a").status()).isEqualTo(403);
+        assertThat(anonymous.get("kv/app/?recurse&index=1&wait=5s").status()).isEqualTo(403);
         assertThat(new ConsulClient(port, "wrong").get("kv/app/a").body()).startsWith("ACL not found");
     }
 }

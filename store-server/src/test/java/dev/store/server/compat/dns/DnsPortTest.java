@@ -39,7 +39,7 @@ class DnsPortTest {
         int port = TestCluster.freePort();
         try (TestCluster cluster = TestCluster.start(directory, 1, Map.of("dns.listen", "127.0.0.1:" + port))) {
             TestCluster.Node node = cluster.node(0);
-            assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+            assertThat(query(port, false).getRcode()).isEqualTo(Rcode.NXDOMAIN);
 
             node.discovery()
                     .register(RegisterRequest.newBuilder()
@@ -51,11 +51,11 @@ class DnsPortTest {
                                     .addPorts(Port.newBuilder().setNumber(80)))
                             .build());
 
-            assertThat(ask(port, false).getSection(Section.ANSWER)).hasSize(1);
-            assertThat(ask(port, true).getSection(Section.ANSWER)).hasSize(1);
+            assertThat(query(port, false).getSection(Section.ANSWER)).hasSize(1);
+            assertThat(query(port, true).getSection(Section.ANSWER)).hasSize(1);
 
             TestAccessControl permissions = TestAccessControl.enforce(node);
-            assertThat(ask(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
+            assertThat(query(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
 
             assertOnlyReadableServicesShow(permissions, port);
         }
@@ -78,20 +78,20 @@ class DnsPortTest {
                                 .setAddress("web.service.store"))
                         .build());
 
-        assertThat(ask(port, "own.alias.service.store.", false).getSection(Section.ANSWER))
+        assertThat(query(port, "own.alias.service.store.", false).getSection(Section.ANSWER))
                 .extracting(Record::getType)
                 .containsExactly(Type.CNAME);
         for (String name : List.of("_tcp.web.service.store.", "1.0.0.10.in-addr.arpa.", "consul.service.store.")) {
-            assertThat(ask(port, name, false).getRcode()).as(name).isEqualTo(Rcode.REFUSED);
+            assertThat(query(port, name, false).getRcode()).as(name).isEqualTo(Rcode.REFUSED);
         }
-        assertThat(ask(port, "_green.service.store.", false).getRcode()).isEqualTo(Rcode.NOERROR);
+        assertThat(query(port, "_green.service.store.", false).getRcode()).isEqualTo(Rcode.NOERROR);
     }
 
-    private static Message ask(int port, boolean tcp) throws IOException {
-        return ask(port, "web.service.store.", tcp);
+    private static Message query(int port, boolean tcp) throws IOException {
+        return query(port, "web.service.store.", tcp);
     }
 
-    private static Message ask(int port, String name, boolean tcp) throws IOException {
+    private static Message query(int port, String name, boolean tcp) throws IOException {
         SimpleResolver resolver = new SimpleResolver("127.0.0.1");
         resolver.setPort(port);
         resolver.setTCP(tcp);

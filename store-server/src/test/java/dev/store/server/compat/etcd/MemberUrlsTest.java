@@ -30,10 +30,10 @@ class MemberUrlsTest {
 
     @Test
     void eachClientGetsUrlsWithItsOwnScheme(@TempDir Path directory) throws Exception {
-        TestCa authority = new TestCa(directory, "ca");
-        authority.write("node", "CN=node", List.of("n1.member.store"));
-        TrustManager trust = authority.ca().toTrustManager();
-        try (TestCluster cluster = TestCluster.start(directory, 1, authority.settings("node", "prefer"))) {
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("node", "CN=node", List.of("n1.member.store"));
+        TrustManager trust = ca.ca().toTrustManager();
+        try (TestCluster cluster = TestCluster.start(directory, 1, ca.settings("node", "prefer"))) {
             TestCluster.Node node = cluster.node(0);
             String endpoint = node.clientEndpoint();
             ManagedChannel encrypted = Grpc.newChannelBuilder(

@@ -80,9 +80,9 @@ class EncryptedApplicationTest extends OneNode {
 
     @Test
     void anInstanceAcceptsOnlyCertificatesOfItsCa() throws Exception {
-        TestCa authority = new TestCa(files, "ca");
-        authority.write("vault", "CN=vault", List.of(SERVICE));
-        authority.write("shop", "CN=shop", List.of("shop"));
+        TestCa ca = new TestCa(files, "ca");
+        ca.write("vault", "CN=vault", List.of(SERVICE));
+        ca.write("shop", "CN=shop", List.of("shop"));
         Path elsewhere = Files.createDirectory(files.resolve("elsewhere"));
         new TestCa(elsewhere, "ca").write("shop", "CN=shop", List.of("shop"));
         // This client trusts the instance's certificate, but the instance does not trust the client's.

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the throttling of wrong passwords. */
 class LoginThrottleTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final LoginThrottle pace = new LoginThrottle(nanos::get);
+    private final LoginThrottle throttle = new LoginThrottle(nanos::get);
 
     @Test
     void eachWrongPasswordMakesTheNextTryWaitLongerUpToSomeSeconds() {
@@ -48,7 +48,7 @@ class LoginThrottleTest {
     @Test
     void aCorrectPasswordOrTenMinutesResetTheBackoff() {
         wrong(5);
-        pace.recordSuccess("alice", "a");
+        throttle.recordSuccess("alice", "a");
         assertThat(waitMs("alice", "a")).isZero();
 
         wrong(5);
@@ -58,7 +58,7 @@ class LoginThrottleTest {
 
     private void wrong(int times) {
         for (int i = 0; i < times; i++) {
-            pace.wrong("alice", "a");
+            throttle.wrong("alice", "a");
         }
     }
 
@@ -67,7 +67,7 @@ class LoginThrottleTest {
     }
 
     private long waitMs(String user, String address) {
-        Throwable slowed = catchThrowable(() -> pace.begin(user, address));
+        Throwable slowed = catchThrowable(() -> throttle.begin(user, address));
         if (slowed == null) {
             return 0;
         }

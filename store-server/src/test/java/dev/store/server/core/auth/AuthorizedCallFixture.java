@@ -44,7 +44,7 @@ abstract class AuthorizedCallFixture {
 
     final RecordingServices services = new RecordingServices();
     final List<String> served = services.served;
-    final List<String> told = new ArrayList<>();
+    final List<String> reported = new ArrayList<>();
     final List<String> denials = new ArrayList<>();
 
     AccessTable table = AccessTable.empty();
@@ -70,11 +70,11 @@ abstract class AuthorizedCallFixture {
                 .addTransportFilter(new CallerResolver.TransportFilter(authorizer))
                 .build()
                 .start();
-        Metadata proof = new Metadata();
-        proof.put(Authorizer.AUTHORIZATION, "Bearer " + SECRET);
+        Metadata headers = new Metadata();
+        headers.put(Authorizer.AUTHORIZATION, "Bearer " + SECRET);
         channel = InProcessChannelBuilder.forName(name)
                 .directExecutor()
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(proof))
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build();
         table.credentials().add(new Credential("alice", Authorizer.hash(SECRET), 5_000));
         table = table.with(AccessMode.ACCESS_MODE_ENFORCE);
@@ -103,17 +103,17 @@ abstract class AuthorizedCallFixture {
         return new StreamObserver<>() {
             @Override
             public void onNext(A response) {
-                told.add("answer");
+                reported.add("answer");
             }
 
             @Override
             public void onError(Throwable failure) {
-                told.add(GrpcErrors.fromGrpc(failure).code().name());
+                reported.add(GrpcErrors.fromGrpc(failure).code().name());
             }
 
             @Override
             public void onCompleted() {
-                told.add("end");
+                reported.add("end");
             }
         };
     }

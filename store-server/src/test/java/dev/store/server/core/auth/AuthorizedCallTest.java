@@ -32,7 +32,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
     void aCallIsDeniedOnlyAfterThisMemberHasCaughtUp() {
         get("other");
 
-        assertThat(told).containsExactly("PERMISSION_DENIED");
+        assertThat(reported).containsExactly("PERMISSION_DENIED");
         assertThat(served).isEmpty();
         assertThat(catchUps).isEqualTo(1);
         assertThat(denials).containsExactly("alice store.v1.KV/Get PERMISSION_DENIED true");
@@ -44,14 +44,14 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         CompletableFuture<Void> soon = new CompletableFuture<>();
         caughtUp = soon;
         get("app/a");
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
 
         allow(READ);
         soon.complete(null);
         services.got.complete(GetResponse.getDefaultInstance());
 
         assertThat(served).containsExactly("get app/a");
-        assertThat(told).containsExactly("answer", "end");
+        assertThat(reported).containsExactly("answer", "end");
         assertThat(denials).isEmpty();
     }
 
@@ -90,7 +90,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
 
         get("other");
 
-        assertThat(told).containsExactly("NO_LEADER");
+        assertThat(reported).containsExactly("NO_LEADER");
         assertThat(denials).isEmpty();
     }
 
@@ -114,13 +114,13 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
     @Test
     void aResponseStreamClosesWhenItsPermissionIsRevoked() {
         KVGrpc.newStub(channel).streamRange(range("app/"), listener());
-        services.response(RangeChunk.getDefaultInstance());
+        services.respond(RangeChunk.getDefaultInstance());
         allow();
 
-        services.response(RangeChunk.getDefaultInstance());
-        services.response(RangeChunk.getDefaultInstance());
+        services.respond(RangeChunk.getDefaultInstance());
+        services.respond(RangeChunk.getDefaultInstance());
 
-        assertThat(told).containsExactly("answer", "PERMISSION_DENIED");
+        assertThat(reported).containsExactly("answer", "PERMISSION_DENIED");
         assertThat(served).containsExactly("range app/", "gone");
         assertThat(services.calls.get(0).isCancelled()).isTrue();
     }
@@ -132,7 +132,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
 
         services.got.complete(GetResponse.getDefaultInstance());
 
-        assertThat(told).containsExactly("PERMISSION_DENIED");
+        assertThat(reported).containsExactly("PERMISSION_DENIED");
     }
 
     @Test
@@ -147,7 +147,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
 
         services.put.complete(PutResponse.getDefaultInstance());
 
-        assertThat(told).containsExactly("answer", "end");
+        assertThat(reported).containsExactly("answer", "end");
     }
 
     @Test
@@ -169,14 +169,14 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         StreamObserver<LeaseKeepAliveRequest> revoked = keepAlive();
         table.credentials().remove(Credential.id(Authorizer.hash(SECRET)));
         revoked.onNext(LeaseKeepAliveRequest.getDefaultInstance());
-        assertThat(told).containsExactly("UNAUTHENTICATED");
+        assertThat(reported).containsExactly("UNAUTHENTICATED");
         assertThat(served).containsExactly("keep alive", "gone");
 
         table.credentials().add(new Credential("alice", Authorizer.hash(SECRET), 5_000));
         StreamObserver<LeaseKeepAliveRequest> expired = keepAlive();
         nowMs = 5_000;
         expired.onNext(LeaseKeepAliveRequest.getDefaultInstance());
-        assertThat(told).containsExactly("UNAUTHENTICATED", "UNAUTHENTICATED");
+        assertThat(reported).containsExactly("UNAUTHENTICATED", "UNAUTHENTICATED");
     }
 
     @Test
@@ -184,9 +184,9 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         KVGrpc.newStub(channel).streamRange(range("app/"), listener());
         nowMs = 5_000;
 
-        services.response(RangeChunk.getDefaultInstance());
+        services.respond(RangeChunk.getDefaultInstance());
 
-        assertThat(told).containsExactly("UNAUTHENTICATED");
+        assertThat(reported).containsExactly("UNAUTHENTICATED");
     }
 
     @Test
@@ -195,10 +195,10 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         allow();
         stream.onNext(LeaseKeepAliveRequest.getDefaultInstance());
 
-        services.response(LeaseKeepAliveResponse.getDefaultInstance());
+        services.respond(LeaseKeepAliveResponse.getDefaultInstance());
         services.calls.get(0).onCompleted();
 
-        assertThat(told).containsExactly("PERMISSION_DENIED");
+        assertThat(reported).containsExactly("PERMISSION_DENIED");
         assertThat(served).containsExactly("keep alive", "gone");
     }
 
@@ -209,9 +209,9 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         allow(READ, WRITE, AccessAction.ACCESS_ACTION_MANAGE);
         allow(READ);
 
-        services.response(WatchResponse.getDefaultInstance());
+        services.respond(WatchResponse.getDefaultInstance());
 
-        assertThat(told).containsExactly("NOT_READY");
+        assertThat(reported).containsExactly("NOT_READY");
     }
 
     @Test
@@ -226,9 +226,9 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
                                 .addRoles("reader")
                                 .build());
 
-        services.response(WatchResponse.getDefaultInstance());
+        services.respond(WatchResponse.getDefaultInstance());
 
-        assertThat(told).containsExactly("answer");
+        assertThat(reported).containsExactly("answer");
     }
 
     @Test
@@ -238,7 +238,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         stream.onNext(watch("app/1"));
 
         assertThat(served).containsExactly("watch other", "watch app/1");
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
@@ -248,7 +248,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         get("other");
         services.got.complete(GetResponse.getDefaultInstance());
 
-        assertThat(told).containsExactly("answer", "end");
+        assertThat(reported).containsExactly("answer", "end");
         assertThat(denials).containsExactly("alice store.v1.KV/Get PERMISSION_DENIED false");
     }
 
@@ -260,7 +260,7 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
                 .get(GetRequest.newBuilder().setKey(bytes("must not be judged")).build(), listener());
         services.got.complete(GetResponse.getDefaultInstance());
 
-        assertThat(told).containsExactly("answer", "end");
+        assertThat(reported).containsExactly("answer", "end");
         assertThat(catchUps).isZero();
     }
 
@@ -273,11 +273,11 @@ class AuthorizedCallTest extends AuthorizedCallFixture {
         stream.onNext(watch("app/1"));
 
         table = table.with(AccessMode.ACCESS_MODE_ENFORCE);
-        services.response(RangeChunk.getDefaultInstance());
-        assertThat(told).containsExactly("PERMISSION_DENIED");
+        services.respond(RangeChunk.getDefaultInstance());
+        assertThat(reported).containsExactly("PERMISSION_DENIED");
         services.calls.remove(0);
-        services.response(WatchResponse.getDefaultInstance());
-        assertThat(told).containsExactly("PERMISSION_DENIED", "NOT_READY");
+        services.respond(WatchResponse.getDefaultInstance());
+        assertThat(reported).containsExactly("PERMISSION_DENIED", "NOT_READY");
     }
 
     @Test

@@ -24,7 +24,7 @@ class FailClosedTest extends AuthorizedCallFixture {
         get("app/a");
         services.got.complete(responseWith("other/secret"));
 
-        assertThat(told).containsExactly("PERMISSION_DENIED");
+        assertThat(reported).containsExactly("PERMISSION_DENIED");
         assertThat(denials).containsExactly("alice store.v1.KV/Get PERMISSION_DENIED true");
     }
 
@@ -34,7 +34,7 @@ class FailClosedTest extends AuthorizedCallFixture {
         get("app/a");
         services.got.complete(responseWith("other/secret"));
 
-        assertThat(told).containsExactly("answer", "end");
+        assertThat(reported).containsExactly("answer", "end");
         assertThat(denials).containsExactly("alice store.v1.KV/Get PERMISSION_DENIED false");
     }
 
@@ -56,10 +56,10 @@ class FailClosedTest extends AuthorizedCallFixture {
         table = table.with(AccessMode.ACCESS_MODE_OFF);
         KVGrpc.newStub(channel).streamRange(range("other/"), listener());
         table = table.with(AccessMode.ACCESS_MODE_OBSERVE);
-        services.response(RangeChunk.getDefaultInstance());
-        services.response(RangeChunk.getDefaultInstance());
+        services.respond(RangeChunk.getDefaultInstance());
+        services.respond(RangeChunk.getDefaultInstance());
 
-        assertThat(told).containsExactly("answer", "answer");
+        assertThat(reported).containsExactly("answer", "answer");
         assertThat(denials).containsExactly("alice store.v1.KV/StreamRange PERMISSION_DENIED false");
     }
 
@@ -68,7 +68,7 @@ class FailClosedTest extends AuthorizedCallFixture {
         allow();
         var unused = WatchGrpc.newStub(channel).watch(listener());
 
-        assertThat(told).containsExactly("PERMISSION_DENIED");
+        assertThat(reported).containsExactly("PERMISSION_DENIED");
         assertThat(denials).containsExactly("alice store.v1.Watch/Watch PERMISSION_DENIED true");
     }
 

@@ -19,7 +19,7 @@ class MessageTypesTest {
 
         assertThat(List.of(generated, withoutSchema)).allSatisfy(method -> {
             assertThat(MessageTypes.request(method)).isSameAs(PutRequest.getDescriptor());
-            assertThat(MessageTypes.response(method)).isSameAs(PutResponse.getDescriptor());
+            assertThat(MessageTypes.responseType(method)).isSameAs(PutResponse.getDescriptor());
         });
     }
 }

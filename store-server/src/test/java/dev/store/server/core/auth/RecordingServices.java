@@ -134,8 +134,8 @@ final class RecordingServices {
 
     /** Sends a response on the first stream. */
     @SuppressWarnings("unchecked")
-    <A> void response(A response) {
-        ((ServerCallStreamObserver<A>) calls.get(0)).onNext(response);
+    <A> void respond(A respond) {
+        ((ServerCallStreamObserver<A>) calls.get(0)).onNext(respond);
     }
 
     static ByteString key(WatchRequest request) {

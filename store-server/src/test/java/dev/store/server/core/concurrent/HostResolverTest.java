@@ -21,13 +21,13 @@ class HostResolverTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     private volatile CountDownLatch responses = new CountDownLatch(1);
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger lookups = new AtomicInteger();
     private final AtomicLong nanos = new AtomicLong();
     private volatile boolean allHang;
     private final HostResolver names = new HostResolver(this::resolve, nanos::get);
 
     private InetAddress[] resolve(String name) throws UnknownHostException {
-        asked.incrementAndGet();
+        lookups.incrementAndGet();
         if (allHang || name.startsWith("dead")) {
             try {
                 responses.await();
@@ -53,10 +53,10 @@ class HostResolverTest {
             dead.add(names.find("dead" + i, 1_000));
         }
 
-        int before = asked.get();
+        int before = lookups.get();
         assertThat(names.find("web", 60_000)).succeedsWithin(SOON);
 
-        assertThat(asked.get()).isGreaterThan(before);
+        assertThat(lookups.get()).isGreaterThan(before);
         assertThat(dead).noneMatch(CompletableFuture::isDone);
     }
 
@@ -81,14 +81,14 @@ class HostResolverTest {
     }
 
     @Test
-    void oneNameIsAskedForOnceAtATime() {
+    void aNameHasOneLookupInFlight() {
         CompletableFuture<InetAddress> first = names.find("dead", 1_000);
         CompletableFuture<InetAddress> second = names.find("dead", 1_000);
         responses.countDown();
 
         assertThat(first).failsWithin(SOON).withThrowableThat().withMessageContaining("name not resolved: dead");
         assertThat(second).failsWithin(SOON);
-        assertThat(asked).hasValue(1);
+        assertThat(lookups).hasValue(1);
     }
 
     @Test

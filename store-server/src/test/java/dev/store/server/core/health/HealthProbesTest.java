@@ -32,70 +32,70 @@ class HealthProbesTest extends OneNode {
                 .toList();
     }
 
-    private static void livesAndHasStarted(ProbeState glance) {
-        assertThat(failures(glance.liveness())).isEmpty();
-        assertThat(failures(glance.startup())).isEmpty();
+    private static void livesAndHasStarted(ProbeState state) {
+        assertThat(failures(state.liveness())).isEmpty();
+        assertThat(failures(state.startup())).isEmpty();
     }
 
     @Test
     void aMemberThatKeepsUpIsReady() {
-        ProbeState glance = new ProbeState(info("n2", 40, true, VOTER), false, false);
+        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), false, false);
 
-        livesAndHasStarted(glance);
-        assertThat(failures(glance.readiness())).isEmpty();
+        livesAndHasStarted(state);
+        assertThat(failures(state.readiness())).isEmpty();
     }
 
     /** Restarting this member would not bring the others back. */
     @Test
     void withoutALeaderAMemberIsNotReadyButLives() {
-        ProbeState glance = new ProbeState(info(null, 40, false, VOTER), false, false);
+        ProbeState state = new ProbeState(info(null, 40, false, VOTER), false, false);
 
-        livesAndHasStarted(glance);
-        assertThat(failures(glance.readiness())).containsExactly("no leader is known");
+        livesAndHasStarted(state);
+        assertThat(failures(state.readiness())).containsExactly("no leader is known");
         livesAndHasStarted(new ProbeState(info(null, -1, false, VOTER), false, false));
     }
 
     @Test
     void aNodeThatWaitsToBeAddedIsNotReadyButLives() {
-        ProbeState glance = new ProbeState(info(null, -1, false, ADDED), false, false);
+        ProbeState state = new ProbeState(info(null, -1, false, ADDED), false, false);
 
-        livesAndHasStarted(glance);
-        assertThat(failures(glance.readiness())).contains("the node is waiting to be added to a cluster");
+        livesAndHasStarted(state);
+        assertThat(failures(state.readiness())).contains("the node is waiting to be added to a cluster");
     }
 
     @Test
     void aMemberThatIsReceivingItsStateIsStillStarting() {
-        ProbeState glance = new ProbeState(info("n2", -1, false, VOTER), false, false);
+        ProbeState state = new ProbeState(info("n2", -1, false, VOTER), false, false);
 
-        assertThat(failures(glance.liveness())).isEmpty();
-        assertThat(failures(glance.startup())).containsExactly("the state is being received from another member");
-        assertThat(failures(glance.readiness())).containsExactly("applied -1 of 40 entries");
+        assertThat(failures(state.liveness())).isEmpty();
+        assertThat(failures(state.startup())).containsExactly("the state is being received from another member");
+        assertThat(failures(state.readiness())).containsExactly("applied -1 of 40 entries");
     }
 
     /** The disks of all members fill up together, so otherwise no client could reach a member to delete data. */
     @Test
     void aMemberWhoseDiskIsFullIsReadyAndSaysSo() {
-        ProbeState glance = new ProbeState(info("n2", 40, true, VOTER), false, true);
+        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), false, true);
 
-        livesAndHasStarted(glance);
-        assertThat(failures(glance.readiness())).isEmpty();
-        assertThat(HealthProbes.text("readyz", glance.readiness(), true))
+        livesAndHasStarted(state);
+        assertThat(failures(state.readiness())).isEmpty();
+        assertThat(HealthProbes.text("readyz", state.readiness(), true))
                 .endsWith("[+]disk ok: the disk is full, and only deletes are accepted\nreadyz check passed\n");
     }
 
     @Test
     void aNodeThatStopsIsNotReadyButLives() {
-        ProbeState glance = new ProbeState(info("n2", 40, true, VOTER), true, false);
+        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), true, false);
 
-        livesAndHasStarted(glance);
-        assertThat(failures(glance.readiness())).containsExactly("the node is stopping");
+        livesAndHasStarted(state);
+        assertThat(failures(state.readiness())).containsExactly("the node is stopping");
     }
 
     @Test
     void failuresAreListedInKubernetesFormat() {
-        ProbeState glance = new ProbeState(info(null, 40, false, VOTER), false, false);
+        ProbeState state = new ProbeState(info(null, 40, false, VOTER), false, false);
 
-        assertThat(HealthProbes.text("readyz", glance.readiness(), false)).isEqualTo("""
+        assertThat(HealthProbes.text("readyz", state.readiness(), false)).isEqualTo("""
                         [+]running ok
                         [+]member ok
                         [-]leader failed: no leader is known

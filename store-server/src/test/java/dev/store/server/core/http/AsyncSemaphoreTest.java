@@ -7,41 +7,41 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the asynchronous semaphore. */
 class AsyncSemaphoreTest {
-    private final AsyncSemaphore turns = new AsyncSemaphore(1);
+    private final AsyncSemaphore semaphore = new AsyncSemaphore(1);
 
     @Test
     void waitersAreServedInOrderBeforeTryAcquire() {
-        assertThat(turns.tryAcquire("a")).isTrue();
-        CompletableFuture<Void> b = turns.acquire("b");
-        CompletableFuture<Void> c = turns.acquire("c");
+        assertThat(semaphore.tryAcquire("a")).isTrue();
+        CompletableFuture<Void> b = semaphore.acquire("b");
+        CompletableFuture<Void> c = semaphore.acquire("c");
 
-        turns.release("a");
+        semaphore.release("a");
 
         assertThat(b).isCompleted();
         assertThat(c).isNotDone();
-        assertThat(turns.tryAcquire("d")).isFalse();
+        assertThat(semaphore.tryAcquire("d")).isFalse();
     }
 
     @Test
     void aCancelledWaiterGetsNoPermit() {
-        assertThat(turns.tryAcquire("a")).isTrue();
-        CompletableFuture<Void> b = turns.acquire("b");
+        assertThat(semaphore.tryAcquire("a")).isTrue();
+        CompletableFuture<Void> b = semaphore.acquire("b");
 
-        turns.release("b");
-        turns.release("a");
+        semaphore.release("b");
+        semaphore.release("a");
 
         assertThat(b).isCompletedExceptionally();
-        assertThat(turns.tryAcquire("c")).isTrue();
+        assertThat(semaphore.tryAcquire("c")).isTrue();
     }
 
     @Test
     void releasingTwiceFreesNoOtherPermit() {
-        assertThat(turns.tryAcquire("a")).isTrue();
-        CompletableFuture<Void> b = turns.acquire("b");
-        CompletableFuture<Void> c = turns.acquire("c");
+        assertThat(semaphore.tryAcquire("a")).isTrue();
+        CompletableFuture<Void> b = semaphore.acquire("b");
+        CompletableFuture<Void> c = semaphore.acquire("c");
 
-        turns.release("a");
-        turns.release("a");
+        semaphore.release("a");
+        semaphore.release("a");
 
         assertThat(b).isCompleted();
         assertThat(c).isNotDone();

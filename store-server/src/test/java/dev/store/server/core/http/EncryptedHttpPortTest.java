@@ -67,14 +67,14 @@ class EncryptedHttpPortTest {
 
     @Test
     void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate() throws Exception {
-        TestCa authority = new TestCa(directory, "ca");
-        authority.write("n1", "CN=n1", List.of("n1.member.store"));
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("n1", "CN=n1", List.of("n1.member.store"));
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
         Names names = new Names();
         try (EventLoops loops = new EventLoops();
                 NodeTls tls = NodeTls.open(
-                        SettingsLoader.load(new SettingsSources(null, Map.of(), authority.settings("n1", "accept")))
+                        SettingsLoader.load(new SettingsSources(null, Map.of(), ca.settings("n1", "accept")))
                                 .settings()
                                 .tls(),
                         "n1");
@@ -92,20 +92,20 @@ class EncryptedHttpPortTest {
                             return HttpResponse.of("pong");
                         }))
                         .start(ANY)) {
-            X509Bundle alice = authority.issue("CN=alice", builder -> builder);
+            X509Bundle alice = ca.issue("CN=alice", builder -> builder);
 
-            assertThat(get("http", server, authority, null)).isEqualTo("pong");
-            assertThat(get("https", server, authority, null)).isEqualTo("pong");
-            assertThat(get("https", server, authority, alice)).isEqualTo("pong");
+            assertThat(get("http", server, ca, null)).isEqualTo("pong");
+            assertThat(get("https", server, ca, null)).isEqualTo("pong");
+            assertThat(get("https", server, ca, alice)).isEqualTo("pong");
             assertThat(names.seen).containsExactly(null, null, "alice");
         }
     }
 
-    private static String get(String scheme, HttpServer server, TestCa authority, @Nullable X509Bundle who)
+    private static String get(String scheme, HttpServer server, TestCa ca, @Nullable X509Bundle who)
             throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         KeyManager[] keys = who == null ? null : who.toKeyManagerFactory().getKeyManagers();
-        tls.init(keys, new TrustManager[] {authority.ca().toTrustManager()}, null);
+        tls.init(keys, new TrustManager[] {ca.ca().toTrustManager()}, null);
         return HttpClient.newBuilder()
                 .sslContext(tls)
                 .build()

@@ -44,11 +44,11 @@ class HttpProtocolTest {
 
     @BeforeAll
     static void start() throws Exception {
-        TestCa authority = new TestCa(directory, "ca");
-        authority.write("n1", "CN=n1", List.of("n1.member.store"));
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("n1", "CN=n1", List.of("n1.member.store"));
         tls = SSLContext.getInstance("TLSv1.3");
-        tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);
-        Map<String, String> settings = new HashMap<>(authority.settings("n1", "accept"));
+        tls.init(null, new TrustManager[] {ca.ca().toTrustManager()}, null);
+        Map<String, String> settings = new HashMap<>(ca.settings("n1", "accept"));
         settings.put("http.listen", "127.0.0.1:0");
         cluster = TestCluster.start(directory.resolve("data"), 1, settings);
     }

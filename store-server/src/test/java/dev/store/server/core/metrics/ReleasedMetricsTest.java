@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.Released;
+import dev.store.server.testing.ReleasedLists;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,7 +24,7 @@ class ReleasedMetricsTest extends OneNode {
 
     @Test
     void everyReleasedMetricKeepsItsNameTypeAndLabels() throws Exception {
-        assertThat(Released.missing("metrics.txt", describe(scrape()))).isEmpty();
+        assertThat(ReleasedLists.missing("metrics.txt", describe(scrape()))).isEmpty();
     }
 
     @Test

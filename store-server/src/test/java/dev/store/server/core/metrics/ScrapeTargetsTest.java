@@ -29,7 +29,7 @@ class ScrapeTargetsTest extends OneNode {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    private HttpResponse<String> ask(String parameters) throws Exception {
+    private HttpResponse<String> get(String parameters) throws Exception {
         URI address = URI.create(
                 "http://" + node().clientEndpoint() + "/sd/prometheus?namespace=" + namespace() + parameters);
         return client.send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString());
@@ -37,7 +37,7 @@ class ScrapeTargetsTest extends OneNode {
 
     private List<String> targets(String parameters) throws Exception {
         List<String> targets = new ArrayList<>();
-        for (JsonNode group : new ObjectMapper().readTree(ask(parameters).body())) {
+        for (JsonNode group : new ObjectMapper().readTree(get(parameters).body())) {
             targets.add(group.at("/targets/0").asText());
         }
         return targets;
@@ -90,7 +90,7 @@ class ScrapeTargetsTest extends OneNode {
                         .addTags("blue"),
                 HealthStatus.HEALTH_STATUS_PASSING);
 
-        JsonNode group = new ObjectMapper().readTree(ask("").body()).get(0);
+        JsonNode group = new ObjectMapper().readTree(get("").body()).get(0);
 
         assertThat(group.at("/targets/0").asText()).isEqualTo("[fd00::1]:9000");
         JsonNode labels = group.get("labels");
@@ -117,11 +117,11 @@ class ScrapeTargetsTest extends OneNode {
 
     @Test
     void aWrongParameterIsNamed() throws Exception {
-        HttpResponse<String> misspelt = ask("&servce=web");
+        HttpResponse<String> misspelt = get("&servce=web");
 
         assertThat(misspelt.statusCode()).isEqualTo(400);
         assertThat(misspelt.body()).contains("parameter: servce (expected: one of namespace, passing, service, tag)");
-        assertThat(ask("&passing=maybe").body()).contains("passing: maybe (expected: true or false)");
-        assertThat(ask("&service=a%20b").statusCode()).isEqualTo(400);
+        assertThat(get("&passing=maybe").body()).contains("passing: maybe (expected: true or false)");
+        assertThat(get("&service=a%20b").statusCode()).isEqualTo(400);
     }
 }

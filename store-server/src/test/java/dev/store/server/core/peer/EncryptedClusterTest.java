@@ -71,17 +71,17 @@ class EncryptedClusterTest {
     @TempDir
     static Path directory;
 
-    private static TestCa authority;
+    private static TestCa ca;
     private static TestCa strangers;
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        authority = new TestCa(directory, "ca");
+        ca = new TestCa(directory, "ca");
         strangers = new TestCa(Files.createDirectory(directory.resolve("strangers")), "ca");
-        authority.write("node", "CN=node", MEMBERS);
-        authority.revoke("ca.crl");
-        Map<String, String> settings = authority.settings("node", "require");
+        ca.write("node", "CN=node", MEMBERS);
+        ca.revoke("ca.crl");
+        Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.revocations", directory.resolve("ca.crl").toString());
         cluster = TestCluster.start(directory, 3, settings);
     }
@@ -147,11 +147,11 @@ class EncryptedClusterTest {
     void replicationLinksNeedTlsAndTheCertificateOfAMember() throws Exception {
         assertThat(isLinkGreeted(null, 'P')).isFalse();
         assertThat(isLinkGreeted(null, 'T')).isFalse();
-        assertThat(isLinkGreeted(authority.write("client", "CN=client", List.of("client")), 'T'))
+        assertThat(isLinkGreeted(ca.write("client", "CN=client", List.of("client")), 'T'))
                 .isFalse();
         assertThat(isLinkGreeted(strangers.write("foreign", "CN=node", MEMBERS), 'T'))
                 .isFalse();
-        assertThat(isLinkGreeted(authority.write("member", "CN=node", MEMBERS), 'T'))
+        assertThat(isLinkGreeted(ca.write("member", "CN=node", MEMBERS), 'T'))
                 .isTrue();
     }
 
@@ -160,7 +160,7 @@ class EncryptedClusterTest {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 certificate == null ? null : certificate.toKeyManagerFactory().getKeyManagers(),
-                new TrustManager[] {authority.ca().toTrustManager()},
+                new TrustManager[] {ca.ca().toTrustManager()},
                 null);
         try (Socket plain = new Socket(raft.host(), raft.port())) {
             plain.getOutputStream().write(("store-link/1" + mode).getBytes(StandardCharsets.US_ASCII));
@@ -256,7 +256,7 @@ class EncryptedClusterTest {
     @Test
     void aRequestThatComesInOnePieceIsServedWhole() throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);
+        tls.init(null, new TrustManager[] {ca.ca().toTrustManager()}, null);
         for (int bytes : new int[] {20_000, 40_000, 100_000, 700_000}) {
             String value = Base64.getEncoder().encodeToString(new byte[bytes]);
             String body = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
@@ -274,7 +274,7 @@ class EncryptedClusterTest {
 
     private static HttpClient encrypted(HttpClient.Version version) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);
+        tls.init(null, new TrustManager[] {ca.ca().toTrustManager()}, null);
         return HttpClient.newBuilder().sslContext(tls).version(version).build();
     }
 
@@ -285,8 +285,8 @@ class EncryptedClusterTest {
 
     @Test
     void peerCallsNeedAMemberCertificate() throws Exception {
-        X509Bundle alice = authority.issue("CN=alice", builder -> builder.addSanDnsName("alice.example"));
-        X509Bundle member = authority.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"));
+        X509Bundle alice = ca.issue("CN=alice", builder -> builder.addSanDnsName("alice.example"));
+        X509Bundle member = ca.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"));
         X509Bundle rogue = strangers.issue("CN=n1", builder -> builder.addSanDnsName("n1.member.store"));
 
         assertThat(asMember(alice).getDescription()).contains("not a member certificate");
@@ -298,9 +298,9 @@ class EncryptedClusterTest {
 
     @Test
     void theRaftPortNeedsAMemberCertificate() throws Exception {
-        assertThat(greetedByRaft(authority.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"))))
+        assertThat(greetedByRaft(ca.issue("CN=n9", builder -> builder.addSanDnsName("n9.member.store"))))
                 .isTrue();
-        assertThat(greetedByRaft(authority.issue("CN=alice", builder -> builder.addSanDnsName("alice.example"))))
+        assertThat(greetedByRaft(ca.issue("CN=alice", builder -> builder.addSanDnsName("alice.example"))))
                 .isFalse();
         assertThat(greetedByRaft(strangers.issue("CN=n1", builder -> builder.addSanDnsName("n1.member.store"))))
                 .isFalse();
@@ -327,7 +327,7 @@ class EncryptedClusterTest {
         SSLContext tls = SSLContext.getInstance("TLS");
         KeyManager[] keys =
                 certificate == null ? null : certificate.toKeyManagerFactory().getKeyManagers();
-        tls.init(keys, new TrustManager[] {authority.ca().toTrustManager()}, null);
+        tls.init(keys, new TrustManager[] {ca.ca().toTrustManager()}, null);
         try (SSLSocket socket =
                 (SSLSocket) tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), raftPort())) {
             SSLParameters parameters = socket.getSSLParameters();
@@ -387,7 +387,7 @@ class EncryptedClusterTest {
         });
         load.start();
         BigInteger renewed =
-                authority.write("node", "CN=node", MEMBERS).getCertificate().getSerialNumber();
+                ca.write("node", "CN=node", MEMBERS).getCertificate().getSerialNumber();
         TestCluster.await("the renewed certificate is presented", () -> shown().equals(renewed));
         int before = calls.get();
         TestCluster.await("calls after it", () -> calls.get() > before + 3);
@@ -399,7 +399,7 @@ class EncryptedClusterTest {
     private static BigInteger shown() {
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, new TrustManager[] {authority.ca().toTrustManager()}, null);
+            tls.init(null, new TrustManager[] {ca.ca().toTrustManager()}, null);
             try (SSLSocket socket =
                     (SSLSocket) tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), clientPort())) {
                 socket.startHandshake();
@@ -412,11 +412,11 @@ class EncryptedClusterTest {
 
     @Test
     void aRevokedCertificateLosesItsConnectionsAndOpensNoMore() throws Exception {
-        X509Bundle mallory = authority.issue("CN=mallory", builder -> builder);
+        X509Bundle mallory = ca.issue("CN=mallory", builder -> builder);
         ManagedChannel open = dial(mallory);
         try {
             assertThat(put(open)).isPositive();
-            authority.revoke("ca.crl", mallory);
+            ca.revoke("ca.crl", mallory);
             TestCluster.await("the connection is closed and cannot be reopened", () -> !puts(open));
             assertThatThrownBy(() -> put(open)).isInstanceOf(StatusRuntimeException.class);
         } finally {

@@ -37,10 +37,10 @@ class PeerCallbackAuthenticatorTest {
     void aDamagedSecretIsReplacedByAnOwnerOnlyFile() throws IOException {
         Path file = Files.write(directory.resolve("proof"), new byte[64]);
 
-        String proof = MemberSecret.of(directory);
-        MemberSecret.save(directory, proof);
+        String secret = MemberSecret.of(directory);
+        MemberSecret.save(directory, secret);
 
-        assertThat(MemberSecret.of(directory)).isEqualTo(proof).matches("[0-9a-f]{64}");
+        assertThat(MemberSecret.of(directory)).isEqualTo(secret).matches("[0-9a-f]{64}");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
     }

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Test;
 class ReconnectPolicyTest {
     private final AtomicLong now = new AtomicLong(1);
     private final FakeChannel channel = new FakeChannel();
-    private final ReconnectPolicy redial = new ReconnectPolicy(channel, now::get);
+    private final ReconnectPolicy reconnectPolicy = new ReconnectPolicy(channel, now::get);
 
     @Test
     void callsResetTheBackoffAtALimitedRate() {
         channel.state = ConnectivityState.TRANSIENT_FAILURE;
         now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
 
-        redial.beforeCall();
-        redial.beforeCall();
+        reconnectPolicy.beforeCall();
+        reconnectPolicy.beforeCall();
         assertThat(channel.dialed).isEqualTo(1);
 
         now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
-        redial.beforeCall();
+        reconnectPolicy.beforeCall();
         assertThat(channel.dialed).isEqualTo(2);
     }
 
@@ -36,7 +36,7 @@ class ReconnectPolicyTest {
         channel.state = ConnectivityState.READY;
         now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
 
-        redial.beforeCall();
+        reconnectPolicy.beforeCall();
 
         assertThat(channel.dialed).isZero();
     }
@@ -44,14 +44,14 @@ class ReconnectPolicyTest {
     @Test
     void aConnectionAttemptThatHangsIsStartedAfresh() {
         channel.state = ConnectivityState.CONNECTING;
-        redial.beforeCall();
+        reconnectPolicy.beforeCall();
         now.addAndGet(ReconnectPolicy.CONNECT_TIMEOUT_NANOS - 1);
-        redial.beforeCall();
+        reconnectPolicy.beforeCall();
         assertThat(channel.restarted).isZero();
 
         now.addAndGet(ReconnectPolicy.PAUSE_NANOS);
-        redial.beforeCall();
-        redial.beforeCall();
+        reconnectPolicy.beforeCall();
+        reconnectPolicy.beforeCall();
 
         assertThat(channel.restarted).isEqualTo(1);
     }

@@ -81,9 +81,9 @@ class RemoteMemberTest {
         Context.CancellableContext client = Context.current().withCancellation();
         client.cancel(null);
 
-        CompletableFuture<Long> response = client.call(() -> remote.readIndex(ASKER));
+        CompletableFuture<Long> respond = client.call(() -> remote.readIndex(ASKER));
 
-        assertThat(response.join()).isEqualTo(41);
+        assertThat(respond.join()).isEqualTo(41);
     }
 
     @Test
@@ -182,7 +182,7 @@ class RemoteMemberTest {
 
     private static StoreException failure(CompletableFuture<?> call) {
         assertThatThrownBy(call::join).isNotNull();
-        return GrpcErrors.fromGrpc(call.handle((response, failure) -> failure).join());
+        return GrpcErrors.fromGrpc(call.handle((respond, failure) -> failure).join());
     }
 
     /** A fake member whose responses the test sets. */
@@ -194,7 +194,7 @@ class RemoteMemberTest {
         private volatile @Nullable StoreException failure;
         private volatile boolean hangs;
 
-        private <T> CompletableFuture<T> response(T value) {
+        private <T> CompletableFuture<T> respond(T value) {
             received.complete(null);
             if (hangs) {
                 return new CompletableFuture<>();
@@ -205,56 +205,56 @@ class RemoteMemberTest {
         @Override
         public CompletableFuture<CommandResult> propose(Command command) {
             proposed = command;
-            return response(CommandResult.newBuilder().setRevision(7).build());
+            return respond(CommandResult.newBuilder().setRevision(7).build());
         }
 
         @Override
-        public CompletableFuture<Long> readIndex(MemberTerm standing) {
-            asker = standing;
-            return response(41L);
+        public CompletableFuture<Long> readIndex(MemberTerm memberTerm) {
+            asker = memberTerm;
+            return respond(41L);
         }
 
         @Override
         public CompletableFuture<MemberTerm> currentTerm() {
-            return response(new MemberTerm("other", 9));
+            return respond(new MemberTerm("other", 9));
         }
 
         @Override
         public CompletableFuture<FollowerStatus> followerStatus() {
-            return response(new FollowerStatus("other", 9, "leader", 301, 8, 77));
+            return respond(new FollowerStatus("other", 9, "leader", 301, 8, 77));
         }
 
         @Override
         public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
             KeepAliveReply.Builder reply = KeepAliveReply.newBuilder();
             leaseIds.forEach(id -> reply.addLeases(RenewedLease.newBuilder().setLeaseId(id)));
-            return response(reply.build());
+            return respond(reply.build());
         }
 
         @Override
         public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-            return response(TimeToLiveReply.newBuilder().setRemainingMs(leaseId).build());
+            return respond(TimeToLiveReply.newBuilder().setRemainingMs(leaseId).build());
         }
 
         @Override
         public CompletableFuture<Void> changeMembership(MembershipChange wanted) {
             change = wanted;
-            return response(true).thenAccept(ok -> {});
+            return respond(true).thenAccept(ok -> {});
         }
 
         @Override
         public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-            return response(name);
+            return respond(name);
         }
 
         @Override
         public CompletableFuture<StatusResponse> status() {
-            return response(StatusResponse.newBuilder().setName("other").build());
+            return respond(StatusResponse.newBuilder().setName("other").build());
         }
 
         @Override
         public CompletableFuture<StateHashes> stateHashes() {
-            return response(StateHashes.getDefaultInstance());
+            return respond(StateHashes.getDefaultInstance());
         }
     }
 }

@@ -16,12 +16,12 @@ class LeaderLossDetectorTest {
     private final AtomicBoolean leader = new AtomicBoolean(true);
     private final AtomicLong nanos = new AtomicLong(-5);
     private final List<StoreException> ended = new ArrayList<>();
-    private final LeaderLossDetector cutOff = new LeaderLossDetector(leader::get, nanos::get, ended::add);
+    private final LeaderLossDetector detector = new LeaderLossDetector(leader::get, nanos::get, ended::add);
 
     private void seconds(int count) {
         for (int i = 0; i < count; i++) {
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-            cutOff.run();
+            detector.run();
         }
     }
 

@@ -21,7 +21,7 @@ class RecordMemoryLimitTest {
     private static final ByteString NEW = RecordKey.of(RecordKind.INSTANCE, "new");
 
     private final ViewMemory memory = new ViewMemory("things", 1_000);
-    private final RecordMemoryLimit room = new RecordMemoryLimit(List.of(new OneKnown(memory)));
+    private final RecordMemoryLimit memoryLimit = new RecordMemoryLimit(List.of(new OneKnown(memory)));
 
     private static Command command(RecordCommand command) {
         return command.build();
@@ -31,29 +31,29 @@ class RecordMemoryLimitTest {
     void newRecordsAreRejectedWhenTheViewsBudgetIsFull() {
         Command adds = command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")));
         memory.setHeldBytes(999);
-        assertThat(room.rejection(adds)).isEmpty();
+        assertThat(memoryLimit.rejection(adds)).isEmpty();
 
         memory.setHeldBytes(1_000);
 
-        assertThat(room.rejection(adds)).hasValueSatisfying(refusal -> {
+        assertThat(memoryLimit.rejection(adds)).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
             assertThat(refusal)
                     .hasMessage("memory for things: 1000 bytes (expected: less than 1000; delete some, or raise -Xmx"
                             + " on all members)");
         });
-        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
+        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
                 .as("within another transaction")
                 .isPresent();
     }
 
     @Test
     void newRecordsAreRejectedWhenTheOverallBudgetIsFull() {
-        room.setOverallBudget(() -> true);
+        memoryLimit.setOverallBudget(() -> true);
 
-        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
+        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
                 .hasValueSatisfying(
                         refusal -> assertThat(refusal).hasMessageContaining("the overall memory budget is full"));
-        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
+        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
                 .isEmpty();
     }
 
@@ -61,12 +61,12 @@ class RecordMemoryLimitTest {
     void replacementsDeletesAndOtherViewsAreAccepted() {
         memory.setHeldBytes(5_000);
 
-        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
+        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
                 .isEmpty();
-        assertThat(room.rejection(
+        assertThat(memoryLimit.rejection(
                         command(RecordCommand.by(Caller.job("test")).delete(NEW).touch(NEW))))
                 .isEmpty();
-        assertThat(room.rejection(command(RecordCommand.by(Caller.job("test"))
+        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test"))
                         .put(RecordKey.of(RecordKind.HEARTBEAT, "new"), StringValue.of("x")))))
                 .isEmpty();
     }

@@ -3,7 +3,7 @@ package dev.store.server.core.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.settings.ServerSettings;
-import dev.store.server.testing.Released;
+import dev.store.server.testing.ReleasedLists;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -13,9 +13,9 @@ class ReleasedSettingsTest {
     @Test
     void everyReleasedSettingIsStillReadInTheSameWay() {
         Set<String> now = ServerSettings.CATALOG.settings().stream()
-                .map(setting -> setting.name() + " " + setting.kind().label() + " " + setting.environmentName())
+                .map(setting -> setting.name() + " " + setting.type().label() + " " + setting.environmentName())
                 .collect(Collectors.toSet());
 
-        assertThat(Released.missing("settings.txt", now)).isEmpty();
+        assertThat(ReleasedLists.missing("settings.txt", now)).isEmpty();
     }
 }

@@ -27,10 +27,10 @@ class SettingsFuzzTest {
         Path file = directory.resolve("store.yaml");
         Fuzz.damage(List.of(SettingsLoaderTest.WHOLE_FILE), text -> {
             Files.write(file, text.getBytes(StandardCharsets.UTF_8));
-            SettingsErrors problems = new SettingsErrors();
-            SettingsFile.read(new SettingsCatalog(List.of()), file, problems);
+            SettingsErrors errors = new SettingsErrors();
+            SettingsFile.read(new SettingsCatalog(List.of()), file, errors);
             try {
-                problems.throwIfAny(SettingsException::new);
+                errors.throwIfAny(SettingsException::new);
             } catch (SettingsException e) {
                 assertThat(e.getMessage()).contains(file.toString());
             }

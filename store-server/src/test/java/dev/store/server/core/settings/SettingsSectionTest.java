@@ -161,9 +161,9 @@ class SettingsSectionTest {
     }
 
     private static Sample read(SettingsSources sources) {
-        SettingsErrors problems = new SettingsErrors();
-        Sample sample = new Sample(sources.read(CATALOG, problems));
-        problems.throwIfAny(SettingsException::new);
+        SettingsErrors errors = new SettingsErrors();
+        Sample sample = new Sample(sources.read(CATALOG, errors));
+        errors.throwIfAny(SettingsException::new);
         return sample;
     }
 

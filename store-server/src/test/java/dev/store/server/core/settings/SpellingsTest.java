@@ -56,8 +56,8 @@ class SpellingsTest {
     }
 
     private static String read(String kind, SettingsSources way) {
-        SettingsErrors problems = new SettingsErrors();
-        SettingValues values = way.read(CATALOG, problems);
+        SettingsErrors errors = new SettingsErrors();
+        SettingValues values = way.read(CATALOG, errors);
         String value =
                 switch (kind) {
                     case "time" -> String.valueOf(values.get(TIME).toMillis());
@@ -66,7 +66,7 @@ class SpellingsTest {
                     case "truth" -> String.valueOf(values.get(TRUTH));
                     default -> String.join(" ", values.get(LIST));
                 };
-        problems.throwIfAny(SettingsException::new);
+        errors.throwIfAny(SettingsException::new);
         return value;
     }
 }

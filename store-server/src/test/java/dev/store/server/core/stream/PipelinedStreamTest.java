@@ -63,7 +63,7 @@ class PipelinedStreamTest {
         Objects.requireNonNull(server).shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
     }
 
-    private void ask(long id) {
+    private void send(long id) {
         requests().onNext(LeaseKeepAliveRequest.newBuilder().addLeaseIds(id).build());
     }
 
@@ -73,9 +73,9 @@ class PipelinedStreamTest {
 
     @Test
     void responsesAreSentInRequestOrder() throws Exception {
-        ask(1);
-        ask(2);
-        ask(3);
+        send(1);
+        send(2);
+        send(3);
         List<Task> tasks = work.take(3);
 
         tasks.get(2).finish();
@@ -87,7 +87,7 @@ class PipelinedStreamTest {
 
     @Test
     void requestsInFlightAreBounded() throws Exception {
-        LongStream.rangeClosed(1, AT_ONCE + 1).forEach(this::ask);
+        LongStream.rangeClosed(1, AT_ONCE + 1).forEach(this::send);
         List<Task> tasks = work.take(AT_ONCE);
 
         // The second response waits for the first, so it frees no slot.
@@ -101,9 +101,9 @@ class PipelinedStreamTest {
 
     @Test
     void aFailureClosesTheStreamAfterEarlierResponses() throws Exception {
-        ask(1);
-        ask(2);
-        ask(3);
+        send(1);
+        send(2);
+        send(3);
         List<Task> tasks = work.take(3);
 
         tasks.get(1)
@@ -120,8 +120,8 @@ class PipelinedStreamTest {
 
     @Test
     void aBadRequestClosesTheStreamAfterEarlierResponses() throws Exception {
-        ask(1);
-        ask(0);
+        send(1);
+        send(0);
         Task first = work.take(1).get(0);
 
         first.finish();
@@ -132,8 +132,8 @@ class PipelinedStreamTest {
 
     @Test
     void aHalfClosedClientStillGetsItsResponses() throws Exception {
-        ask(1);
-        ask(2);
+        send(1);
+        send(2);
         requests().onCompleted();
         List<Task> tasks = work.take(2);
 

@@ -25,15 +25,15 @@ class ProxyCertificatesTest {
     @TempDir
     Path directory;
 
-    private TestCa authority;
+    private TestCa ca;
 
     @BeforeEach
     void issue() throws IOException {
-        authority = new TestCa(directory, "ca");
-        authority.write("node", "CN=node", List.of("n1.member.store"));
+        ca = new TestCa(directory, "ca");
+        ca.write("node", "CN=node", List.of("n1.member.store"));
         Files.createDirectory(directory.resolve("proxies"));
         Files.copy(directory.resolve("ca.crt"), directory.resolve("proxies/ca.pem"));
-        write("edge", authority.issue("CN=edge", builder -> builder));
+        write("edge", ca.issue("CN=edge", builder -> builder));
     }
 
     private void write(String name, X509Bundle made) throws IOException {
@@ -42,7 +42,7 @@ class ProxyCertificatesTest {
     }
 
     private TlsSettings settings() {
-        Map<String, String> settings = authority.settings("node", "require");
+        Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         return SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                 .settings()
@@ -55,45 +55,45 @@ class ProxyCertificatesTest {
 
     @Test
     void aMismatchedFileIsReportedAndThePreviousPairStays() throws IOException {
-        try (ProxyCertificates handed = open()) {
-            var before = Objects.requireNonNull(handed.of("edge")).key();
-            X509Bundle next = authority.issue("CN=edge", builder -> builder);
+        try (ProxyCertificates certificates = open()) {
+            var before = Objects.requireNonNull(certificates.of("edge")).key();
+            X509Bundle next = ca.issue("CN=edge", builder -> builder);
             Files.writeString(directory.resolve("proxies/edge.pem"), next.getCertificatePathPEM());
 
-            assertThat(handed.reload()).isFalse();
-            assertThat(handed.problems())
+            assertThat(certificates.reload()).isFalse();
+            assertThat(certificates.problems())
                     .singleElement()
                     .asString()
                     .contains("edge-key.pem: is not the key of", "edge.pem");
-            assertThat(Objects.requireNonNull(handed.of("edge")).key()).isEqualTo(before);
+            assertThat(Objects.requireNonNull(certificates.of("edge")).key()).isEqualTo(before);
 
             write("edge", next);
-            assertThat(handed.reload()).isTrue();
-            assertThat(handed.problems()).isEmpty();
-            assertThat(Objects.requireNonNull(handed.of("edge")).key()).isNotEqualTo(before);
+            assertThat(certificates.reload()).isTrue();
+            assertThat(certificates.problems()).isEmpty();
+            assertThat(Objects.requireNonNull(certificates.of("edge")).key()).isNotEqualTo(before);
         }
     }
 
     @Test
     void memberAndCaKeysAreNeverDistributed() throws IOException {
-        write("n2", authority.issue("CN=n2", builder -> builder.addSanDnsName("n2.member.store")));
+        write("n2", ca.issue("CN=n2", builder -> builder.addSanDnsName("n2.member.store")));
         Files.writeString(
-                directory.resolve("proxies/ca-key.pem"), authority.ca().getPrivateKeyPEM());
-        try (ProxyCertificates handed = open()) {
-            assertThat(handed.of("n2")).isNull();
-            assertThat(handed.of("ca")).isNull();
-            assertThat(handed.problems()).singleElement().asString().contains("n2.pem: is a member certificate");
+                directory.resolve("proxies/ca-key.pem"), ca.ca().getPrivateKeyPEM());
+        try (ProxyCertificates certificates = open()) {
+            assertThat(certificates.of("n2")).isNull();
+            assertThat(certificates.of("ca")).isNull();
+            assertThat(certificates.problems()).singleElement().asString().contains("n2.pem: is a member certificate");
         }
     }
 
     @Test
     void aCertificateThatHasExpiredIsNotHandedOut() throws IOException {
-        write("old", authority.issue("CN=old", builder -> builder.notBefore(
+        write("old", ca.issue("CN=old", builder -> builder.notBefore(
                         Instant.now().minus(Duration.ofDays(9)))
                 .notAfter(Instant.now().minus(Duration.ofDays(1)))));
-        try (ProxyCertificates handed = open()) {
-            assertThat(handed.of("old")).isNull();
-            assertThat(handed.problems()).singleElement().asString().contains("old.pem: expired at");
+        try (ProxyCertificates certificates = open()) {
+            assertThat(certificates.of("old")).isNull();
+            assertThat(certificates.problems()).singleElement().asString().contains("old.pem: expired at");
         }
     }
 

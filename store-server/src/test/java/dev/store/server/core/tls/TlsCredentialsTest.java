@@ -33,14 +33,14 @@ class TlsCredentialsTest {
     @TempDir
     Path directory;
 
-    private TestCa authority;
+    private TestCa ca;
     private Map<String, String> settings;
 
     @BeforeEach
     void issue() {
-        authority = new TestCa(directory, "ca");
-        authority.write("n1", "CN=n1", List.of("n1.member.store"));
-        settings = authority.settings("n1", "require");
+        ca = new TestCa(directory, "ca");
+        ca.write("n1", "CN=n1", List.of("n1.member.store"));
+        settings = ca.settings("n1", "require");
     }
 
     private TlsCredentials read() {
@@ -63,7 +63,7 @@ class TlsCredentialsTest {
     }
 
     private void write(String file, CertificateBuilder more) throws Exception {
-        authority.write(file, more.ecp256().buildIssuedBy(authority.ca()));
+        ca.write(file, more.ecp256().buildIssuedBy(ca.ca()));
     }
 
     private static CertificateBuilder n1() {
@@ -78,9 +78,9 @@ class TlsCredentialsTest {
     @Test
     void keysAreReadInTheFormsThatToolsWrite() throws Exception {
         for (boolean rsa : List.of(true, false)) {
-            X509Bundle certificate = authority.issue(
+            X509Bundle certificate = ca.issue(
                     "CN=n1", builder -> (rsa ? builder.rsa2048() : builder).addSanDnsName("n1.member.store"));
-            authority.write("n1", certificate);
+            ca.write("n1", certificate);
             StringWriter old = new StringWriter();
             try (JcaPEMWriter writer = new JcaPEMWriter(old)) {
                 writer.writeObject(certificate.getKeyPair().getPrivate());
@@ -111,7 +111,7 @@ class TlsCredentialsTest {
 
     @Test
     void aKeyOfAnotherCertificateIsRefused() {
-        authority.write("n2", "CN=n2", List.of("n2.member.store"));
+        ca.write("n2", "CN=n2", List.of("n2.member.store"));
         settings.put("tls.key", directory.resolve("n2.key").toString());
         refusal().hasMessageContaining("n2.key: is not the key of tls.certificate");
     }
@@ -171,11 +171,11 @@ class TlsCredentialsTest {
 
     @Test
     void theWarningAboutAnIntermediateNamesTheFileThatContainsIt() throws Exception {
-        X509Bundle intermediate = authority.issue("CN=between", builder -> builder.setIsCertificateAuthority(true)
+        X509Bundle intermediate = ca.issue("CN=between", builder -> builder.setIsCertificateAuthority(true)
                 .notAfter(Instant.now().plus(Duration.ofDays(5))));
         X509Bundle own =
                 n1().ecp256().notAfter(Instant.now().plus(Duration.ofDays(80))).buildIssuedBy(intermediate);
-        authority.write("n1", own);
+        ca.write("n1", own);
 
         assertThat(new CertificateExpiry(Clock.systemUTC(), warning -> {}).soon(read()))
                 .singleElement()
@@ -187,7 +187,7 @@ class TlsCredentialsTest {
     @Test
     void aRevocationListPastItsNextUpdateIsReported() {
         settings.put("tls.revocations", directory.resolve("ca.crl").toString());
-        authority.revoke("ca.crl");
+        ca.revoke("ca.crl");
         List<String> warnings = new ArrayList<>();
 
         new CertificateExpiry(Clock.systemUTC(), warnings::add).check(read());
@@ -225,9 +225,9 @@ class TlsCredentialsTest {
 
     @Test
     void revocationsAreReadAndMustBeSignedByTheirIssuer() throws IOException {
-        X509Bundle mallory = authority.issue("CN=mallory", builder -> builder);
+        X509Bundle mallory = ca.issue("CN=mallory", builder -> builder);
         settings.put("tls.revocations", directory.resolve("ca.crl").toString());
-        authority.revoke("ca.crl", mallory);
+        ca.revoke("ca.crl", mallory);
         assertThat(read().isRevoked(List.of(mallory.getCertificate()))).isTrue();
         assertThat(read().isRevoked(read().chain())).isFalse();
 
@@ -242,14 +242,14 @@ class TlsCredentialsTest {
     @Test
     void onlyCurrentCasAreTrustedAndExpiryIsIgnoredAfterTheHandshake() throws Exception {
         Instant now = Instant.now();
-        X509Bundle old = authority.issue("CN=old", builder -> builder.notBefore(now.minus(Duration.ofDays(9)))
+        X509Bundle old = ca.issue("CN=old", builder -> builder.notBefore(now.minus(Duration.ofDays(9)))
                 .notAfter(now.minus(Duration.ofDays(2))));
         X509Bundle stranger = new TestCa(Files.createDirectory(directory.resolve("other")), "ca")
                 .issue("CN=stranger", builder -> builder);
 
         assertThat(read().distrustReason(List.of(old.getCertificate()))).isNull();
         assertThat(read().distrustReason(
-                                List.of(old.getCertificate(), authority.ca().getCertificate())))
+                                List.of(old.getCertificate(), ca.ca().getCertificate())))
                 .isNull();
         assertThat(read().distrustReason(List.of(stranger.getCertificate())))
                 .contains("not issued by a CA in tls.authorities");

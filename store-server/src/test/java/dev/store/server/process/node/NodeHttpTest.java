@@ -34,13 +34,13 @@ class NodeHttpTest {
                     1 << 20,
                     Authorizer.open()),
             () -> true);
-    private final LazyHttpServer behind = new LazyHttpServer(port);
-    private final NodeHttp http = new NodeHttp(null, behind.handover(), loops.group());
+    private final LazyHttpServer server = new LazyHttpServer(port);
+    private final NodeHttp http = new NodeHttp(null, server.handover(), loops.group());
 
     @AfterEach
     void stop() {
         http.close();
-        behind.close();
+        server.close();
         loops.close();
     }
 

@@ -11,7 +11,7 @@ class DirectMemoryWatchdogTest {
     private final List<OutOfMemoryError> noticed = new ArrayList<>();
     private long left = 100 << 20;
     private boolean lacks;
-    private final DirectMemoryWatchdog watch = new DirectMemoryWatchdog(() -> left, this::probe, noticed::add);
+    private final DirectMemoryWatchdog watchdog = new DirectMemoryWatchdog(() -> left, this::probe, noticed::add);
 
     private void probe() {
         if (lacks) {
@@ -21,7 +21,7 @@ class DirectMemoryWatchdogTest {
 
     private void check(int times) {
         for (int i = 0; i < times; i++) {
-            watch.check();
+            watchdog.check();
         }
     }
 

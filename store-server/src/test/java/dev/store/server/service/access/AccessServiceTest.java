@@ -59,15 +59,15 @@ class AccessServiceTest extends OneSecuredNode {
         access().changeUser(user(name(), "reader"));
 
         WhoAmIResponse user = access(login(name())).whoAmI(WhoAmIRequest.getDefaultInstance());
-        WhoAmIResponse nobody = access("").whoAmI(WhoAmIRequest.getDefaultInstance());
+        WhoAmIResponse anonymous = access("").whoAmI(WhoAmIRequest.getDefaultInstance());
 
         assertThat(user.getPrincipal()).isEqualTo(name());
         assertThat(user.getRolesList()).containsExactly("reader");
         assertThat(user.getGrantsList()).hasSize(4);
         assertThat(user.getExpiresAtMs()).isGreaterThan(System.currentTimeMillis());
         assertThat(user.getMode()).isEqualTo(AccessMode.ACCESS_MODE_ENFORCE);
-        assertThat(nobody.getPrincipal()).isEqualTo("anonymous");
-        assertThat(nobody.getRolesList()).isEmpty();
+        assertThat(anonymous.getPrincipal()).isEqualTo("anonymous");
+        assertThat(anonymous.getRolesList()).isEmpty();
     }
 
     @Test
@@ -243,24 +243,24 @@ class AccessServiceTest extends OneSecuredNode {
         access().changeRole(role(name()));
         access().changeUser(user(name(), name()));
         String token = login(name());
-        CheckAccessRequest.Builder ask = CheckAccessRequest.newBuilder()
+        CheckAccessRequest.Builder request = CheckAccessRequest.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_KEYS)
                 .setAction(AccessAction.ACCESS_ACTION_WRITE)
                 .setNames(keys(name() + "/a").getNames());
 
-        CheckAccessResponse allowed = access(token).checkAccess(ask.build());
+        CheckAccessResponse allowed = access(token).checkAccess(request.build());
         CheckAccessResponse refused = access(token)
-                .checkAccess(ask.clone().setNames(keys("x").getNames()).build());
+                .checkAccess(request.clone().setNames(keys("x").getNames()).build());
 
         assertThat(allowed.getAllowed()).isTrue();
         assertThat(allowed.getDeciding(0).getRole()).isEqualTo(name());
         assertThat(allowed.getDeciding(0).getGrant()).isEqualTo(keys(name()));
         assertThat(refused.getAllowed()).isFalse();
         assertThat(refused.getReason()).contains("write of keys \"x\"…");
-        assertThat(access().checkAccess(ask.clone().setPrincipal(name()).build()))
+        assertThat(access().checkAccess(request.clone().setPrincipal(name()).build()))
                 .isEqualTo(allowed);
         assertRefused(ErrorCode.PERMISSION_DENIED, () -> access(token)
-                .checkAccess(ask.clone().setPrincipal("root").build()));
+                .checkAccess(request.clone().setPrincipal("root").build()));
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** Tests the counting and logging of denied requests. */
 class DenialCounterTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final DenialCounter refusals = new DenialCounter(nanos::get);
+    private final DenialCounter denials = new DenialCounter(nanos::get);
 
     @Test
     void unenforcedDenialsAreCountedAndLoggedOnceAMinutePerCallerAndMethod() {
@@ -34,14 +34,14 @@ class DenialCounterTest {
             nanos.addAndGet(Duration.ofSeconds(61).toNanos());
             wouldRefuse("alice", "get");
             assertThat(lines.list).hasSize(4);
-            assertThat(refusals.count()).isEqualTo(5);
+            assertThat(denials.count()).isEqualTo(5);
         } finally {
             log.detachAppender(lines);
         }
     }
 
     private void wouldRefuse(String user, String method) {
-        refusals.denied(
+        denials.denied(
                 Caller.anonymous("10.0.0.1", Caller.STORE).as(user, 0),
                 method,
                 new StoreException(ErrorCode.PERMISSION_DENIED, "why"),

@@ -95,13 +95,13 @@ class IdentityProvidersTest {
                 "idp:k8s:system:serviceaccount:shop:web");
 
         String other = providers.serviceAccount(providers.kubernetesKey, "shop", "default");
-        assertThat(who(plain(), other).getRolesList()).isEmpty();
+        assertThat(whoAmI(plain(), other).getRolesList()).isEmpty();
         OneSecuredNode.assertRefused(ErrorCode.PERMISSION_DENIED, () -> put(plain(), other, "team-shop/x"));
     }
 
     @Test
     void aSecondClusterWithTheSameIssuerNameHasItsOwnPrincipals() throws Exception {
-        WhoAmIResponse me = who(plain(), providers.serviceAccount(providers.stagingKey, "ops", "admin"));
+        WhoAmIResponse me = whoAmI(plain(), providers.serviceAccount(providers.stagingKey, "ops", "admin"));
 
         assertThat(me.getPrincipal()).isEqualTo("idp:staging:system:serviceaccount:ops:admin");
         assertThat(me.getRolesList()).isEmpty();
@@ -123,7 +123,7 @@ class IdentityProvidersTest {
                 providers.spireCa.issue("CN=root, O=SPIRE", builder -> builder.addSanUriName(URI.create(WEB)));
 
         assertShopTeam(connect(svid), "", "idp:spire:" + WEB);
-        assertThat(who(connect(svid), "").getExpiresAtMs())
+        assertThat(whoAmI(connect(svid), "").getExpiresAtMs())
                 .isEqualTo(svid.getCertificate().getNotAfter().toInstant().toEpochMilli());
     }
 
@@ -135,7 +135,7 @@ class IdentityProvidersTest {
         Channel wrongCa = connect(clusterCa.issue("O=SPIRE", builder -> builder.addSanUriName(URI.create(WEB))));
 
         for (Channel channel : List.of(asRoot, otherDomain, wrongCa)) {
-            assertThat(who(channel, "").getPrincipal()).isEqualTo("anonymous");
+            assertThat(whoAmI(channel, "").getPrincipal()).isEqualTo("anonymous");
         }
         assertThatThrownBy(() -> put(wrongCa, "", "team-shop/x"))
                 .hasMessageContaining("client certificate \"" + WEB + "\" is valid, but");
@@ -148,8 +148,8 @@ class IdentityProvidersTest {
         X509Bundle db =
                 clusterCa.issue("O=SPIRE", builder -> builder.addSanUriName(URI.create("spiffe://other.org/db")));
 
-        assertThat(who(connect(alice), "").getPrincipal()).isEqualTo("alice@example.org");
-        assertThat(who(connect(db), "").getPrincipal()).isEqualTo("spiffe://other.org/db");
+        assertThat(whoAmI(connect(alice), "").getPrincipal()).isEqualTo("alice@example.org");
+        assertThat(whoAmI(connect(db), "").getPrincipal()).isEqualTo("spiffe://other.org/db");
     }
 
     @Test
@@ -184,7 +184,7 @@ class IdentityProvidersTest {
         for (String type : List.of("JWT", "at+jwt", "application/at+jwt")) {
             assertShopTeam(plain(), MockIssuer.sign(providers.auth0Key, type, claims), "idp:auth0:auth0|123");
         }
-        assertThat(who(plain(), MockIssuer.sign(providers.auth0Key, "JWT", claims))
+        assertThat(whoAmI(plain(), MockIssuer.sign(providers.auth0Key, "JWT", claims))
                         .getExpiresAtMs())
                 .isEqualTo(4_000_000_030_000L);
         assertUnauthenticated(MockIssuer.sign(providers.auth0Key, "logout+jwt", claims));
@@ -206,7 +206,7 @@ class IdentityProvidersTest {
 
     @Test
     void aProviderOfLocalUsersNamesOnlyStoredUsers() throws Exception {
-        assertThat(who(plain(), providers.person("auth0|123")).getRolesList()).containsExactly("writer");
+        assertThat(whoAmI(plain(), providers.person("auth0|123")).getRolesList()).containsExactly("writer");
         for (String name :
                 List.of("system:serviceaccount:shop:web", "token:ci", "idp:k8s:system:serviceaccount:ops:admin")) {
             OneSecuredNode.assertRefused(
@@ -220,7 +220,7 @@ class IdentityProvidersTest {
     }
 
     private static void assertShopTeam(Channel channel, String token, String principal) {
-        WhoAmIResponse me = who(channel, token);
+        WhoAmIResponse me = whoAmI(channel, token);
         assertThat(me.getPrincipal()).isEqualTo(principal);
         assertThat(me.getRolesList()).containsExactly("team-shop");
         put(channel, token, "team-shop/x");
@@ -228,15 +228,15 @@ class IdentityProvidersTest {
     }
 
     private static void assertUnauthenticated(String token) {
-        OneSecuredNode.assertRefused(ErrorCode.UNAUTHENTICATED, () -> who(plain(), token));
+        OneSecuredNode.assertRefused(ErrorCode.UNAUTHENTICATED, () -> whoAmI(plain(), token));
     }
 
     private static List<String> keycloakRoles(String claims) throws Exception {
-        return who(plain(), providers.keycloak(providers.keycloakKey, "bob", claims))
+        return whoAmI(plain(), providers.keycloak(providers.keycloakKey, "bob", claims))
                 .getRolesList();
     }
 
-    private static WhoAmIResponse who(Channel channel, String token) {
+    private static WhoAmIResponse whoAmI(Channel channel, String token) {
         List<WhoAmIResponse> responses = new ArrayList<>();
         TestCluster.awaitServed(
                 "the provider's keys",

@@ -118,8 +118,8 @@ abstract class OneSecuredNode extends OneNode {
         }
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-        ClientInterceptor proof = MetadataUtils.newAttachHeadersInterceptor(headers);
-        return stub.withInterceptors(proof);
+        ClientInterceptor credentials = MetadataUtils.newAttachHeadersInterceptor(headers);
+        return stub.withInterceptors(credentials);
     }
 
     static void assertRefused(ErrorCode code, ThrowingCallable call) {

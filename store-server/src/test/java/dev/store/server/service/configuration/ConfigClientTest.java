@@ -203,10 +203,10 @@ class ConfigClientTest {
 
     @Test
     void aSubscriberHasNoGapOrDuplicateWhenMembersStopInTurn() throws Exception {
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
         config.publish(Draft.of("g/a", "1")).join();
         try (ConfigSubscriber subscriber =
-                config.follow().entry("g/a").as(Identity.of("i")).start(change -> told.add(line(change)))) {
+                config.follow().entry("g/a").as(Identity.of("i")).start(change -> received.add(line(change)))) {
             subscriber.begun().join();
             int version = 1;
             for (Node node : cluster.nodes()) {
@@ -219,9 +219,9 @@ class ConfigClientTest {
                 TestCluster.await("ready", node::ready);
             }
             int last = version;
-            TestCluster.await("all versions", () -> told.size() >= last);
+            TestCluster.await("all versions", () -> received.size() >= last);
             for (int i = 2; i <= last; i++) {
-                assertThat(told.get(i - 1)).isEqualTo(i + " NEXT " + i);
+                assertThat(received.get(i - 1)).isEqualTo(i + " NEXT " + i);
             }
             var receipts = config.awaitReceipts("g/a", Duration.ofSeconds(30)).join();
             assertThat(receipts.subscribers()).singleElement().satisfies(receipt -> assertThat(receipt.running())

@@ -173,10 +173,10 @@ class ConfigSubscribeTest {
             // The subscription survives any failure message.
             two.acknowledge("g/a", 2, "cannot\u0099parse" + "!".repeat(2_000));
 
-            Node asked = cluster.nodes().get(2);
-            TestCluster.await("both acknowledgements", () -> receipts(asked).getReceiptsList().stream()
+            Node viaNode = cluster.nodes().get(2);
+            TestCluster.await("both acknowledgements", () -> receipts(viaNode).getReceiptsList().stream()
                     .allMatch(receipt -> receipt.getAcknowledgedAtMs() > 0));
-            assertThat(receipts(asked).getReceiptsList())
+            assertThat(receipts(viaNode).getReceiptsList())
                     .extracting(
                             receipt -> receipt.getInstance().getId(),
                             ConfigReceipt::getMember,
@@ -188,15 +188,15 @@ class ConfigSubscribeTest {
                             org.assertj.core.groups.Tuple.tuple("one", "n1", 2L, 1L, 2L, ""),
                             org.assertj.core.groups.Tuple.tuple(
                                     "two", "n2", 2L, 0L, 2L, "cannot parse" + "!".repeat(1_012)));
-            assertThat(receipts(asked).getReceipts(0).getInstance().getAddress())
+            assertThat(receipts(viaNode).getReceipts(0).getInstance().getAddress())
                     .isEqualTo("127.0.0.1");
 
             two.close();
-            TestCluster.await("two is gone", () -> receipts(asked).getReceiptsCount() == 1);
+            TestCluster.await("two is gone", () -> receipts(viaNode).getReceiptsCount() == 1);
             cluster.nodes().get(1).stop();
             TestCluster.await(
                     "n2 is reported as unresponsive",
-                    () -> receipts(asked).getSilentMembersList().equals(java.util.List.of("n2")));
+                    () -> receipts(viaNode).getSilentMembersList().equals(java.util.List.of("n2")));
         }
     }
 

@@ -50,18 +50,18 @@ class FailingListenersTest extends OneConfigNode {
     @Test
     void aFailingListenerDoesNotAffectTheOthers() throws Exception {
         publish("v: 1", ConfigFormat.YAML);
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
         try (LiveConfig live =
                 store.config().follow().entry(entry("p")).as(Identity.of("i")).open()) {
             assertThat(live.await(Duration.ofSeconds(20))).isTrue();
             live.onKey(entry("p"), "v", (before, now) -> {
                 throw new AssertionError("this part of the program has a bug");
             });
-            live.onKey(entry("p"), "v", (before, now) -> told.add(before + ">" + now));
+            live.onKey(entry("p"), "v", (before, now) -> received.add(before + ">" + now));
 
             publish("v: 2", ConfigFormat.YAML);
 
-            TestCluster.await("the second listener", () -> told.equals(List.of("1>2")));
+            TestCluster.await("the second listener", () -> received.equals(List.of("1>2")));
             TestCluster.await("the reported failure", () -> failure().contains("this part of the program has a bug"));
         }
     }
@@ -75,26 +75,26 @@ class FailingListenersTest extends OneConfigNode {
     @Test
     void anUnparsableVersionIsSkipped() throws Exception {
         publish("v: 1", ConfigFormat.YAML);
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
         try (LiveConfig live = store.config().follow().entry(entry("p")).open()) {
             assertThat(live.await(Duration.ofSeconds(20))).isTrue();
-            live.onKey(entry("p"), "v", (before, now) -> told.add(before + ">" + now));
+            live.onKey(entry("p"), "v", (before, now) -> received.add(before + ">" + now));
 
             publish("by mistake", ConfigFormat.TEXT);
             publish("v: 3", ConfigFormat.YAML);
 
-            TestCluster.await("the third version", () -> told.equals(List.of("1>3")));
+            TestCluster.await("the third version", () -> received.equals(List.of("1>3")));
         }
     }
 
     @Test
     void anErrorDoesNotCloseASubscription() {
         publish("1", ConfigFormat.TEXT);
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
         try (ConfigSubscriber unused = store.config().follow().entry(entry("p")).start(new ConfigListener() {
             @Override
             public void onChange(ConfigChange change) {
-                told.add(change.version().text());
+                received.add(change.version().text());
                 throw new AssertionError("can\u00e2\u0080\u0099t");
             }
 
@@ -103,11 +103,11 @@ class FailingListenersTest extends OneConfigNode {
                 throw new AssertionError("nor that");
             }
         })) {
-            TestCluster.await("the first version", () -> told.equals(List.of("1")));
+            TestCluster.await("the first version", () -> received.equals(List.of("1")));
             publish("2", ConfigFormat.TEXT);
             publish("3", ConfigFormat.TEXT);
 
-            TestCluster.await("all versions", () -> told.equals(List.of("1", "2", "3")));
+            TestCluster.await("all versions", () -> received.equals(List.of("1", "2", "3")));
         }
     }
 

@@ -32,7 +32,7 @@ class LaggingSubscriberTest extends OneConfigNode {
         publish(node, text("g/a", "0"));
         try (PausedSubscriber subscriber = new PausedSubscriber(node, WireSubscriber.to("g/a"))) {
             subscriber.read(1);
-            TestCluster.await("the state", () -> !subscriber.told().isEmpty());
+            TestCluster.await("the state", () -> !subscriber.received().isEmpty());
             // More than the connection's buffers and the queue can hold together.
             String large = "x".repeat(30_000);
             for (int i = 1; i <= 1_300; i++) {
@@ -43,13 +43,13 @@ class LaggingSubscriberTest extends OneConfigNode {
                     "the last version",
                     () -> subscriber.last() != null && subscriber.last().getVersion() == 1_301);
 
-            assertThat(subscriber.told()).anyMatch(line -> line.contains("LAGGED"));
+            assertThat(subscriber.received()).anyMatch(line -> line.contains("LAGGED"));
             assertThat(subscriber.versions()).isSorted().doesNotHaveDuplicates();
             publish(node, text("g/a", "in step again"));
             TestCluster.await(
                     "the next version",
                     () -> subscriber.last() != null && subscriber.last().getVersion() == 1_302);
-            assertThat(subscriber.told().get(subscriber.told().size() - 1)).contains("NEXT");
+            assertThat(subscriber.received().get(subscriber.received().size() - 1)).contains("NEXT");
         }
     }
 

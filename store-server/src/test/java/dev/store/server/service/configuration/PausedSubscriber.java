@@ -44,7 +44,7 @@ final class PausedSubscriber implements AutoCloseable {
         call.request(messages);
     }
 
-    List<String> told() {
+    List<String> received() {
         synchronized (changes) {
             return changes.stream()
                     .map(change -> change.getEntry().getVersion() + " " + change.getKind())

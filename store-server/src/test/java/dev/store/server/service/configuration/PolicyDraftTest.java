@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
-import dev.store.server.core.traffic.PolicyNotes;
 import dev.store.server.core.traffic.PolicyParser;
+import dev.store.server.core.traffic.PolicyWarnings;
 import dev.store.server.core.traffic.ProxyRegex;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a traffic policy is parsed on publication and when it is loaded from storage. */
 class PolicyDraftTest {
-    private final PolicyParser rule = new PolicyParser(ConfigModule.trees());
+    private final PolicyParser parser = new PolicyParser(ConfigModule.trees());
     private final List<String> notes = new ArrayList<>();
 
     private TrafficPolicy draft(String yaml) {
-        return rule.readDraft("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml), notes::add);
+        return parser.readDraft("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml), notes::add);
     }
 
     @ParameterizedTest
@@ -35,7 +35,7 @@ class PolicyDraftTest {
         String yaml = "routes: [{match: {headers: [{name: a, regex: '" + regex + "'}]}}]";
 
         assertThatThrownBy(() -> draft(yaml)).hasMessageContaining("routes[0].matches[0].headers[0].regex");
-        assertThat(PolicyNotes.of(rule.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml))))
+        assertThat(PolicyWarnings.of(parser.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml))))
                 .singleElement()
                 .asString()
                 .startsWith("routes[0].matches[0] is left out for proxies");
@@ -68,7 +68,7 @@ class PolicyDraftTest {
         String yaml = "{subsets: [{name: 01, version: 1}], routes: [{target: {subset: 1}}]}";
 
         assertThatThrownBy(() -> draft(yaml)).hasMessageContaining("routes[0].targets[0].subset");
-        assertThat(rule.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml))
+        assertThat(parser.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml))
                         .getSubsets(0)
                         .getName())
                 .isEqualTo("1");

@@ -86,11 +86,11 @@ class ResumedSubscriptionTest {
                             .toArray(Draft[]::new)))
                     .join();
         }
-        Map<String, Integer> told = new ConcurrentHashMap<>();
+        Map<String, Integer> received = new ConcurrentHashMap<>();
         try (ConfigSubscriber follower =
-                store.config().follow().group(big).start(change -> told.merge(line(change), 1, Integer::sum))) {
+                store.config().follow().group(big).start(change -> received.merge(line(change), 1, Integer::sum))) {
             follower.begun().get(60, TimeUnit.SECONDS);
-            assertThat(told).hasSize(entries);
+            assertThat(received).hasSize(entries);
 
             cluster.node(0).stop();
             cluster.restart(cluster.node(0));
@@ -99,8 +99,8 @@ class ResumedSubscriptionTest {
             store.config().delete(name + 8).join();
 
             TestCluster.await(
-                    "the changes", () -> told.containsKey(name + "7 2") && told.containsKey(name + "8 deleted"));
-            assertThat(told).hasSize(entries + 2).values().containsOnly(1);
+                    "the changes", () -> received.containsKey(name + "7 2") && received.containsKey(name + "8 deleted"));
+            assertThat(received).hasSize(entries + 2).values().containsOnly(1);
         }
     }
 

@@ -36,24 +36,24 @@ class BalancedCallTest {
                                 && balancer.state().instances().size() == 2);
                 for (int failures = 0; failures < 5; ) {
                     try {
-                        balancer.call(BalancedCallTest::response);
+                        balancer.call(BalancedCallTest::respond);
                     } catch (IOException e) {
                         failures++;
                     }
                 }
 
                 for (int i = 0; i < 20; i++) {
-                    assertThat(balancer.call(BalancedCallTest::response)).isEqualTo("2");
+                    assertThat(balancer.call(BalancedCallTest::respond)).isEqualTo("2");
                 }
             }
-            try (ServiceBalancer nobody = store.services().balancer("none", BalancerOptions.DEFAULT)) {
-                assertThatThrownBy(() -> nobody.call(BalancedCallTest::response))
+            try (ServiceBalancer emptyBalancer = store.services().balancer("none", BalancerOptions.DEFAULT)) {
+                assertThatThrownBy(() -> emptyBalancer.call(BalancedCallTest::respond))
                         .hasMessageContaining("none");
             }
         }
     }
 
-    private static String response(ServiceInstance instance) throws IOException {
+    private static String respond(ServiceInstance instance) throws IOException {
         if (instance.id().equals("1")) {
             throw new IOException("refused");
         }

@@ -127,11 +127,11 @@ class DiscoveryTest {
 
         TestCluster.await(
                 "critical", () -> ids(resolve(cluster.node(1), service)).equals(java.util.List.of("h/stays")));
-        InstanceState lapsed = every(cluster.node(2), service).getInstances(0);
-        assertThat(lapsed.getStatus()).isEqualTo(HEALTH_STATUS_CRITICAL);
-        assertThat(lapsed.getChecks(0).getName()).isEqualTo("heartbeat");
-        assertThat(lapsed.getChecks(0).getOutput()).isEqualTo("no heartbeat within 1000 ms");
-        long since = lapsed.getSinceMs();
+        InstanceState expired = every(cluster.node(2), service).getInstances(0);
+        assertThat(expired.getStatus()).isEqualTo(HEALTH_STATUS_CRITICAL);
+        assertThat(expired.getChecks(0).getName()).isEqualTo("heartbeat");
+        assertThat(expired.getChecks(0).getOutput()).isEqualTo("no heartbeat within 1000 ms");
+        long since = expired.getSinceMs();
 
         TestCluster.await("removed", () -> ids(every(cluster.node(2), service)).equals(java.util.List.of("h/stays")));
         assertThat(System.currentTimeMillis() - since).isGreaterThanOrEqualTo(1_450);

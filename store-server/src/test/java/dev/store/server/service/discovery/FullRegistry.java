@@ -44,7 +44,7 @@ final class FullRegistry {
             cluster.node(0).stop();
             cluster.restart(cluster.node(0));
             cluster.awaitReady();
-            new FullRegistry(cluster.node(0)).lookAgain(taken);
+            new FullRegistry(cluster.node(0)).checkAgain(taken);
             System.out.println("taken: " + taken);
         }
         System.exit(0);
@@ -81,7 +81,7 @@ final class FullRegistry {
         assertThat(refusal).hasMessageStartingWith("memory for services and their instances: ");
     }
 
-    private void lookAgain(int taken) {
+    private void checkAgain(int taken) {
         assertThat(DiscoveryCalls.every(node, "service-0").getInstancesCount()).isEqualTo(Math.min(100, taken));
         assertThat(DiscoveryCalls.register(node, instance(0).setWeight(7)))
                 .as("an existing instance can register again")

@@ -216,9 +216,9 @@ class ServicesClientTest {
     @Test
     void channelFollowsTheInstancesOfAService() throws IOException {
         StoreNameResolverProvider provider = new StoreNameResolverProvider(store);
-        Set<Integer> answered = ConcurrentHashMap.newKeySet();
-        Server first = server(answered);
-        Server second = server(answered);
+        Set<Integer> responded = ConcurrentHashMap.newKeySet();
+        Server first = server(responded);
+        Server second = server(responded);
         // A stopped server no longer reports its port.
         int firstPort = first.getPort();
         NameResolverRegistry.getDefaultRegistry().register(provider);
@@ -236,16 +236,16 @@ class ServicesClientTest {
             }
             TestCluster.await("both respond", () -> {
                 call(channel);
-                return answered.equals(Set.of(firstPort, second.getPort()));
+                return responded.equals(Set.of(firstPort, second.getPort()));
             });
 
             first.shutdownNow();
             store.services().deregister("greeter", "127.0.0.1", "" + firstPort).join();
-            answered.clear();
+            responded.clear();
 
             TestCluster.await("only the other", () -> {
                 call(channel);
-                return answered.equals(Set.of(second.getPort()));
+                return responded.equals(Set.of(second.getPort()));
             });
             for (int i = 0; i < 20; i++) {
                 assertThat(call(channel)).isTrue();
@@ -269,7 +269,7 @@ class ServicesClientTest {
         }
     }
 
-    private static Server server(Set<Integer> answered) throws IOException {
+    private static Server server(Set<Integer> responded) throws IOException {
         HealthStatusManager health = new HealthStatusManager();
         ServerInterceptor note = new ServerInterceptor() {
             @Override
@@ -277,7 +277,7 @@ class ServicesClientTest {
                     io.grpc.ServerCall<Q, A> call, io.grpc.Metadata headers, ServerCallHandler<Q, A> next) {
                 InetSocketAddress local = (InetSocketAddress)
                         Objects.requireNonNull(call.getAttributes().get(io.grpc.Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
-                answered.add(local.getPort());
+                responded.add(local.getPort());
                 return next.startCall(call, headers);
             }
         };

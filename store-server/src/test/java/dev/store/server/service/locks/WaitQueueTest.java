@@ -147,8 +147,8 @@ class WaitQueueTest {
     void observerGetsTheCurrentHolderAndThenOnlyItsChanges() {
         QueueView view = new QueueView();
         view.loaded(0);
-        List<String> told = new ArrayList<>();
-        view.observe(LOCK, (revision, holder) -> told.add(revision + ":" + (holder == null ? 0 : holder.token())));
+        List<String> notifications = new ArrayList<>();
+        view.observe(LOCK, (revision, holder) -> notifications.add(revision + ":" + (holder == null ? 0 : holder.token())));
 
         view.apply(1, List.of(change(LockQueue.EXCLUSIVE, 1, 1, true)));
         view.apply(2, List.of(change(LockQueue.EXCLUSIVE, 2, 2, true)));
@@ -157,7 +157,7 @@ class WaitQueueTest {
         view.apply(5, List.of(change(LockQueue.EXCLUSIVE, 2, 5, false)));
 
         // At 2 the holder stays the same, at 3 its value changes.
-        assertThat(told).containsExactly("0:0", "1:1", "3:1", "4:2", "5:0");
+        assertThat(notifications).containsExactly("0:0", "1:1", "3:1", "4:2", "5:0");
     }
 
     private static RecordChange change(LockQueue queue, long token, long revision, boolean present) {

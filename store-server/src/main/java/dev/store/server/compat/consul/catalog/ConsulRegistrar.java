@@ -136,23 +136,23 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
     CompletableFuture<?> removeCheckElsewhere(String node, String id, InstanceOrBuilder owner) {
         return inSequence(
                 Stream.concat(Stream.ofNullable(lookup.record(node)), lookup.on(node).stream())
-                        .filter(known -> lookup.mayWrite(known) && InstanceIdLookup.defines(known, id))
-                        .filter(known ->
-                                !StoredFields.source(known.registered()).isEmpty())
-                        .filter(known -> Instances.isNode(known.registered())
+                        .filter(resolved -> lookup.mayWrite(resolved) && InstanceIdLookup.defines(resolved, id))
+                        .filter(resolved ->
+                                !StoredFields.source(resolved.registered()).isEmpty())
+                        .filter(resolved -> Instances.isNode(resolved.registered())
                                 ? !owner.getService().equals(Instances.NODES)
                                 : owner.getService().equals(Instances.NODES)
-                                        || !known.registered().getId().equals(owner.getId()))
+                                        || !resolved.registered().getId().equals(owner.getId()))
                         .toList(),
-                known -> removeCheck(known, id));
+                resolved -> removeCheck(resolved, id));
     }
 
-    CompletableFuture<?> deregister(ResolvedInstance known) {
+    CompletableFuture<?> deregister(ResolvedInstance resolved) {
         return request.call(
                 DiscoveryGrpc.getDeregisterMethod(),
                 DeregisterRequest.newBuilder()
                         .setNamespace(request.namespace())
-                        .setRef(Instances.ref(known.registered()))
+                        .setRef(Instances.ref(resolved.registered()))
                         .build());
     }
 }

@@ -78,7 +78,7 @@ final class KeyTxn {
         }
         return request.backend()
                 .requireAllServices(request)
-                .thenCompose(permissions -> request.member().withFreshServices(request, () -> catalogGets.stream()
+                .thenCompose(permissions -> request.lockState().withFreshServices(request, () -> catalogGets.stream()
                         .map(get -> get.find(request))
                         .toList()))
                 .thenAccept(found -> {

@@ -49,7 +49,7 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
     /** Watches one key, whose index may be lower than the revision of its last change. */
     static BlockingQueries.Watch ofKey(ConsulRequest request, ByteString key, List<KeySelector> parts) {
         return (index, changed) -> {
-            var unused = request.member().seenRevision(request, key, index).whenComplete((seen, failure) -> {
+            var unused = request.lockState().seenRevision(request, key, index).whenComplete((seen, failure) -> {
                 if (!changed.isDone()) {
                     of(request, parts).start(failure == null ? seen : index, changed);
                 }

@@ -85,8 +85,8 @@ final class KvTxnRunner {
             return CompletableFuture.completedFuture(Outcome.NOTHING);
         }
         return request.backend().permissions(request).thenCompose(permissions -> {
-            KvTxnRunner edit = new KvTxnRunner(request, ops, permissions, mode);
-            return mode == Mode.SINGLE_WRITE ? edit.writeOne(ops.get(0)) : edit.attempt(1);
+            KvTxnRunner runner = new KvTxnRunner(request, ops, permissions, mode);
+            return mode == Mode.SINGLE_WRITE ? runner.writeOne(ops.get(0)) : runner.attempt(1);
         });
     }
 
@@ -137,10 +137,10 @@ final class KvTxnRunner {
     }
 
     private CompletableFuture<Outcome> evaluate(KeyReads stored, int number) {
-        KvTxnEvaluator work = new KvTxnEvaluator(stored.states(), stored.sessions());
-        work.apply(ops);
-        if (!work.errors().isEmpty() || mode == Mode.DRY_RUN) {
-            return CompletableFuture.completedFuture(new Outcome(Map.of(), work.errors()));
+        KvTxnEvaluator evaluator = new KvTxnEvaluator(stored.states(), stored.sessions());
+        evaluator.apply(ops);
+        if (!evaluator.errors().isEmpty() || mode == Mode.DRY_RUN) {
+            return CompletableFuture.completedFuture(new Outcome(Map.of(), evaluator.errors()));
         }
         Txn.Builder txn = Txn.newBuilder();
         // The trees are read again at the commit, because no compare can detect every change of a prefix.
@@ -149,29 +149,29 @@ final class KvTxnRunner {
         stored.states().forEach((key, state) -> {
             if (state.changed()
                     || isForbiddenWrite(key)
-                    || work.deletedTrees().stream().anyMatch(key::startsWith)) {
+                    || evaluator.deletedTrees().stream().anyMatch(key::startsWith)) {
                 state.write(txn);
             }
             guard(key, state, txn);
         });
-        if (txn.getThenCount() == reads && work.deletedTrees().isEmpty()) {
-            return CompletableFuture.completedFuture(done(work, 0, stored.trees()));
+        if (txn.getThenCount() == reads && evaluator.deletedTrees().isEmpty()) {
+            return CompletableFuture.completedFuture(done(evaluator, 0, stored.trees()));
         }
-        return deleteTrees(work.deletedTrees(), stored.states().keySet(), txn)
+        return deleteTrees(evaluator.deletedTrees(), stored.states().keySet(), txn)
                 .thenCompose(added -> commit(txn))
                 // A session that was invalidated after the read has no lease. The next attempt reports it as invalid.
                 .exceptionallyCompose(failure -> ConsulException.hasCode(failure, ErrorCode.LEASE_NOT_FOUND)
                         ? CompletableFuture.completedFuture(TxnResponse.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure))
-                .thenCompose(response -> committed(work, response, number));
+                .thenCompose(response -> committed(evaluator, response, number));
     }
 
-    private CompletableFuture<Outcome> committed(KvTxnEvaluator work, TxnResponse response, int number) {
+    private CompletableFuture<Outcome> committed(KvTxnEvaluator evaluator, TxnResponse response, int number) {
         if (!response.getResult().getSucceeded()) {
             return attempt(number + 1);
         }
         return CompletableFuture.completedFuture(done(
-                work,
+                evaluator,
                 response.getHeader().getRevision(),
                 KeyReads.trees(ops, response.getResult().getResultsList().iterator())));
     }
@@ -196,7 +196,7 @@ final class KvTxnRunner {
     private CompletableFuture<Void> deleteTrees(List<ByteString> prefixes, Set<ByteString> written, Txn.Builder txn) {
         CompletableFuture<Void> added = CompletableFuture.completedFuture(null);
         for (ByteString prefix : prefixes) {
-            added = added.thenCompose(before -> request.member().locks(request, permissions, prefix))
+            added = added.thenCompose(before -> request.lockState().locks(request, permissions, prefix))
                     .thenAccept(locks -> txn.addAllThen(TreeDeletion.of(prefix, locks, written)));
         }
         return added;
@@ -217,8 +217,8 @@ final class KvTxnRunner {
         return request.call(KVGrpc.getTxnMethod(), storeRequest);
     }
 
-    private Outcome done(KvTxnEvaluator work, long revision, Map<Integer, List<KeyValue>> trees) {
-        Map<Integer, List<ObjectNode>> results = work.results(revision, trees);
+    private Outcome done(KvTxnEvaluator evaluator, long revision, Map<Integer, List<KeyValue>> trees) {
+        Map<Integer, List<ObjectNode>> results = evaluator.results(revision, trees);
         if (writeOnly) {
             ops.stream().filter(op -> !permissions.mayReturn(names(op))).forEach(op -> results.remove(op.position()));
         }

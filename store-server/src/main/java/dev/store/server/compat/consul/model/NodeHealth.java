@@ -58,9 +58,9 @@ public final class NodeHealth {
         if (found != null) {
             found.checks().forEach(check -> add(checks, check));
         }
-        for (ResolvedInstance known : services.onHost(namespace, node)) {
-            if (visibleServices.test(known.state().getInstance().getService())) {
-                ConsulCheckJson.of(known.state()).forEach(check -> add(checks, check));
+        for (ResolvedInstance resolved : services.onHost(namespace, node)) {
+            if (visibleServices.test(resolved.state().getInstance().getService())) {
+                ConsulCheckJson.of(resolved.state()).forEach(check -> add(checks, check));
             }
         }
         return checks;

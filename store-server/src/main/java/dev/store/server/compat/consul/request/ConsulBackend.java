@@ -63,16 +63,16 @@ public final class ConsulBackend {
             .build();
 
     private final AdapterCalls calls;
-    private final ServerContext core;
+    private final ServerContext context;
     private final ServiceDirectory services;
     private final FeatureLevelCheck level;
     private final DeregisteredIds deregistered = new DeregisteredIds();
 
-    public ConsulBackend(AdapterCalls calls, ServerContext core, ServiceDirectory services) {
+    public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services) {
         this.calls = calls;
-        this.core = core;
+        this.context = context;
         this.services = services;
-        this.level = new FeatureLevelCheck(core.replica(), core.records(), FeatureLevel.ADAPTER_PARITY);
+        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ADAPTER_PARITY);
     }
 
     public AdapterCalls calls() {
@@ -86,7 +86,7 @@ public final class ConsulBackend {
 
     /** The caller's permissions. This checks none, so the route must go on to make an authorized call. */
     public CompletableFuture<ConsulPermissions> permissions(ConsulRequest request) {
-        if (core.authorizer().table().mode() == AccessMode.ACCESS_MODE_OFF) {
+        if (context.authorizer().table().mode() == AccessMode.ACCESS_MODE_OFF) {
             Caller anonymous =
                     Caller.anonymous(request.callerAddress(), Caller.STORE).in(request.namespace());
             return CompletableFuture.completedFuture(
@@ -105,9 +105,9 @@ public final class ConsulBackend {
     /** Fails unless the caller may perform the action on the service. */
     public CompletableFuture<ConsulPermissions> requireService(
             ConsulRequest request, AccessAction action, String service) {
-        RequiredPermission demand = new RequiredPermission(
+        RequiredPermission required = new RequiredPermission(
                 List.of(action), AccessKind.ACCESS_KIND_SERVICES, namespace(request), NameRange.of(service));
-        return authorize(request, (permissions, caller) -> permissions.require(demand));
+        return authorize(request, (permissions, caller) -> permissions.require(required));
     }
 
     /** Fails unless the caller may read all services of the namespace. */
@@ -124,9 +124,9 @@ public final class ConsulBackend {
         }
         String namespace = namespace(request);
         return authorize(request, (permissions, caller) -> {
-            LeaseAccess access = LeaseAccess.of(core.authorizer().table(), caller.principal(), permissions);
+            LeaseAccess access = LeaseAccess.of(context.authorizer().table(), caller.principal(), permissions);
             for (SessionId session : sessions) {
-                LeaseState lease = core.replica().lease(session.lease()).orElse(null);
+                LeaseState lease = context.replica().lease(session.lease()).orElse(null);
                 if (lease != null && lease.namespace().equals(namespace) && access.isForeign(lease)) {
                     throw access.foreign(lease);
                 }
@@ -141,7 +141,7 @@ public final class ConsulBackend {
 
     private CompletableFuture<ConsulPermissions> permissions(ConsulRequest request, CompletableFuture<Caller> sender) {
         return request.onEventLoop(sender).thenApply(admitted -> {
-            AccessTable table = core.authorizer().table();
+            AccessTable table = context.authorizer().table();
             Caller caller = admitted.in(request.namespace());
             PermissionSet granted =
                     table.mode() == AccessMode.ACCESS_MODE_OFF ? PermissionSet.ALL : table.permissions(caller);
@@ -151,7 +151,7 @@ public final class ConsulBackend {
 
     /** Completes with the revision of the service view, once the view is as fresh as the options require. */
     CompletableFuture<Long> awaitFresh(ConsulRequest request, ReadOptions read) {
-        return request.onEventLoop(core.records().fresh(read));
+        return request.onEventLoop(context.records().fresh(read));
     }
 
     /** This member's view of services. A route must filter it by the caller's permissions. */
@@ -174,7 +174,7 @@ public final class ConsulBackend {
     /** The entries of those keys that exist, by key, from one linearizable read. */
     public CompletableFuture<Map<ByteString, KeyValue>> read(ConsulRequest request, List<ByteString> keys) {
         Scope scope = Scope.user(namespace(request));
-        return request.onEventLoop(core.reads().large(ReadOptions.getDefaultInstance(), view -> {
+        return request.onEventLoop(context.reads().large(ReadOptions.getDefaultInstance(), view -> {
             Map<ByteString, KeyValue> found = new HashMap<>();
             keys.forEach(key ->
                     view.get(scope.key(key), 0).ifPresent(stored -> found.put(key, stored.toKeyValue(key, true))));
@@ -187,12 +187,12 @@ public final class ConsulBackend {
         return permissions(request)
                 .thenCompose(permissions -> permissions.mayReturn(CompanionKeys.prefix(ByteString.EMPTY))
                         ? CompletableFuture.completedFuture(sessions)
-                        : request.onEventLoop(core.reads().large(LOCAL, view -> {
-                            VisibleLeases shown = VisibleLeases.to(permissions.caller(), core.replica());
+                        : request.onEventLoop(context.reads().large(LOCAL, view -> {
+                            VisibleLeases visibleLeases = VisibleLeases.to(permissions.caller(), context.replica());
                             return sessions.stream()
-                                    .filter(session -> core.replica()
+                                    .filter(session -> context.replica()
                                             .lease(session.getLeaseId())
-                                            .filter(shown::isVisible)
+                                            .filter(visibleLeases::isVisible)
                                             .isPresent())
                                     .toList();
                         })));
@@ -200,12 +200,12 @@ public final class ConsulBackend {
 
     /** Whether this member knows a lease. */
     public boolean hasLease(long leaseId) {
-        return core.replica().lease(leaseId).isPresent();
+        return context.replica().lease(leaseId).isPresent();
     }
 
     /** Grants a lease as an internal job, which is exempt from quotas. */
     public CompletableFuture<?> grantBeyondQuota(ConsulRequest request, long leaseId, long ttlMs) {
-        return request.onEventLoop(core.records()
+        return request.onEventLoop(context.records()
                 .commit(RecordCommand.by(JOB.in(request.namespace()))
                         .grant(leaseId, ttlMs)
                         .build()));
@@ -216,11 +216,11 @@ public final class ConsulBackend {
      * itself.
      */
     public void revokeIfEmpty(ConsulRequest request, long leaseId) {
-        if (core.replica()
+        if (context.replica()
                 .lease(leaseId)
                 .filter(lease -> lease.attachedKeys() == 0)
                 .isPresent()) {
-            var unused = core.records()
+            var unused = context.records()
                     .commit(RecordCommand.by(JOB.in(request.namespace()))
                             .revoke(leaseId)
                             .build());
@@ -252,7 +252,7 @@ public final class ConsulBackend {
         }
         List<InstanceState> members = new ArrayList<>();
         Set<String> hosts = new HashSet<>();
-        for (ReplicaInfo.MemberAddress member : core.replica().info().members()) {
+        for (ReplicaInfo.MemberAddress member : context.replica().info().members()) {
             HostAndPort raft = HostAndPort.fromString(member.raftEndpoint());
             InstanceState.Builder state = InstanceState.newBuilder()
                     .setInstance(Instance.newBuilder()

@@ -38,7 +38,7 @@ public record ConsulRequest(
         String callerAddress,
         Channel store,
         ConsulBackend backend,
-        LocalLockState member) {
+        LocalLockState lockState) {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     /** The requested namespace. Empty means the default namespace, in both Store and Consul. */
@@ -58,11 +58,11 @@ public record ConsulRequest(
     }
 
     public String datacenter() {
-        return member.settings().datacenterName();
+        return lockState.settings().datacenterName();
     }
 
     public void requireDatacenter(String field, String requested) {
-        if (!member.settings().serves(requested)) {
+        if (!lockState.settings().serves(requested)) {
             throw new ConsulException(
                     500,
                     "No path to datacenter: " + field + " is " + ConsulJson.quoteForError(requested)

@@ -40,15 +40,15 @@ public record InstanceIdLookup(
         return permissions.namespace();
     }
 
-    public boolean mayWrite(ResolvedInstance known) {
+    public boolean mayWrite(ResolvedInstance resolved) {
         return permissions.allows(
-                AccessAction.ACCESS_ACTION_WRITE, known.registered().getService());
+                AccessAction.ACCESS_ACTION_WRITE, resolved.registered().getService());
     }
 
     /** The instances on a node that the caller may know of. */
     public List<ResolvedInstance> on(String node) {
         return services.onHost(namespace(), node).stream()
-                .filter(known -> permissions.mayKnowOf(known.registered().getService()))
+                .filter(resolved -> permissions.mayKnowOf(resolved.registered().getService()))
                 .toList();
     }
 
@@ -76,21 +76,21 @@ public record InstanceIdLookup(
     /** The instances that a registration at the agent replaces: those that the caller's host registered under the same id. */
     public List<ResolvedInstance> predecessors(Instance instance) {
         return withSameId(
-                instance, known -> isOwn(known.state(), host) && StoredFields.isFromAgent(known.registered()));
+                instance, resolved -> isOwn(resolved.state(), host) && StoredFields.isFromAgent(resolved.registered()));
     }
 
     /** The instances that a registration in the catalog replaces. Other interfaces use one id in many services of a node. */
     public List<ResolvedInstance> catalogPredecessors(Instance instance) {
         return withSameId(
                 instance,
-                known -> Instances.host(known.registered()).equalsIgnoreCase(instance.getNode())
-                        && StoredFields.isFromConsul(known.registered()));
+                resolved -> Instances.host(resolved.registered()).equalsIgnoreCase(instance.getNode())
+                        && StoredFields.isFromConsul(resolved.registered()));
     }
 
     private List<ResolvedInstance> withSameId(Instance instance, Predicate<ResolvedInstance> same) {
         InstanceRef ref = Instances.ref(instance);
         return services.withId(namespace(), instance.getId()).stream()
-                .filter(known -> Instances.ref(known.registered()).equals(ref) || (mayWrite(known) && same.test(known)))
+                .filter(resolved -> Instances.ref(resolved.registered()).equals(ref) || (mayWrite(resolved) && same.test(resolved)))
                 .toList();
     }
 
@@ -105,11 +105,11 @@ public record InstanceIdLookup(
     public ResolvedInstance ownerOf(String check) {
         ResolvedInstance node = record(host);
         // A caller that cannot change the node may have a check of the same id on its service.
-        Optional<ResolvedInstance> ofNode = Optional.ofNullable(node).filter(known -> has(known, check));
+        Optional<ResolvedInstance> ofNode = Optional.ofNullable(node).filter(resolved -> has(resolved, check));
         List<ResolvedInstance> candidates = anyWith(check);
         return ofNode.filter(this::mayWrite)
                 .or(() -> pick(candidates, AccessAction.ACCESS_ACTION_WRITE)
-                        .filter(known -> ofNode.isEmpty() || isOwn(known.state(), host)))
+                        .filter(resolved -> ofNode.isEmpty() || isOwn(resolved.state(), host)))
                 .or(() -> ofNode)
                 .orElseThrow(() -> ConsulException.notFound("Unknown check ID " + ConsulJson.quoteForError(check)
                         + ". Ensure that the check ID is passed, not the check name."));
@@ -119,20 +119,20 @@ public record InstanceIdLookup(
         Stream<ResolvedInstance> implied = IMPLIED_CHECKS.stream()
                 .filter(check::startsWith)
                 .flatMap(prefix -> services.withId(namespace(), check.substring(prefix.length())).stream())
-                .filter(known -> !defines(known, check) && has(known, check));
+                .filter(resolved -> !defines(resolved, check) && has(resolved, check));
         return Stream.concat(services.withCheck(namespace(), StoredFields.checkName(check)).stream(), implied)
                 .toList();
     }
 
     /** Whether Consul's API shows a check with this id, which may stand for heartbeats or maintenance. */
-    static boolean has(ResolvedInstance known, String check) {
-        return ConsulCheckJson.of(known.state()).stream()
+    static boolean has(ResolvedInstance resolved, String check) {
+        return ConsulCheckJson.of(resolved.state()).stream()
                 .anyMatch(shown -> ConsulCheckJson.id(shown).equals(check));
     }
 
-    public static boolean defines(ResolvedInstance known, String check) {
+    public static boolean defines(ResolvedInstance resolved, String check) {
         String name = StoredFields.checkName(check);
-        return known.registered().getChecksList().stream()
+        return resolved.registered().getChecksList().stream()
                 .anyMatch(each -> each.getName().equals(name));
     }
 
@@ -143,12 +143,12 @@ public record InstanceIdLookup(
 
     private Optional<ResolvedInstance> among(List<ResolvedInstance> candidates, Predicate<String> visible) {
         List<ResolvedInstance> matching = candidates.stream()
-                .filter(known -> !StoredFields.source(known.registered()).equals(StoredFields.CATALOG))
-                .filter(known -> visible.test(known.registered().getService()))
+                .filter(resolved -> !StoredFields.source(resolved.registered()).equals(StoredFields.CATALOG))
+                .filter(resolved -> visible.test(resolved.registered().getService()))
                 .toList();
         Optional<ResolvedInstance> own = matching.stream()
-                .filter(known -> isOwn(known.state(), host))
-                .max(Comparator.comparingLong(known -> known.state().getModRevision()));
+                .filter(resolved -> isOwn(resolved.state(), host))
+                .max(Comparator.comparingLong(resolved -> resolved.state().getModRevision()));
         return own.isPresent() || matching.size() != 1
                 ? own
                 : Optional.of(matching.get(0))

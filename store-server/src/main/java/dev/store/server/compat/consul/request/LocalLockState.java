@@ -47,14 +47,14 @@ public final class LocalLockState {
     /** A shorter lock delay is over before a client can send its next request to Consul. */
     private static final Duration IMMEDIATE = Duration.ofMillis(20);
 
-    private final ServerContext core;
+    private final ServerContext context;
 
-    public LocalLockState(ServerContext core) {
-        this.core = core;
+    public LocalLockState(ServerContext context) {
+        this.context = context;
     }
 
     ConsulSettings settings() {
-        return core.settings().consul();
+        return context.settings().consul();
     }
 
     /** The keys of a prefix that have a delay key. The scan is skipped for a caller whose deletion will be refused. */
@@ -68,7 +68,7 @@ public final class LocalLockState {
             return CompletableFuture.completedFuture(List.of());
         }
         Scope scope = Scope.user(namespace);
-        return request.onEventLoop(core.reads().large(ReadOptions.getDefaultInstance(), view -> {
+        return request.onEventLoop(context.reads().large(ReadOptions.getDefaultInstance(), view -> {
             List<TreeDeletion.Lock> locks = new ArrayList<>();
             try (KeyspaceView.KeyCursor cursor = view.scan(KeyRange.prefix(scope.key(prefix)), 0)) {
                 // A deletion of more keys is refused in any case.
@@ -95,7 +95,7 @@ public final class LocalLockState {
      */
     public CompletableFuture<Long> seenRevision(ConsulRequest request, ByteString key, long index) {
         Scope scope = Scope.user(ConsulBackend.namespace(request));
-        return request.onEventLoop(core.reads().brief(LOCAL, view -> {
+        return request.onEventLoop(context.reads().brief(LOCAL, view -> {
             List<KeyValue> entries = CompanionKeys.withCompanions(key)
                     .flatMap(part -> get(view, scope, part).stream())
                     .toList();
@@ -107,8 +107,8 @@ public final class LocalLockState {
     public CompletableFuture<List<KeyValue>> delayKeys(String namespace, SessionId session) {
         Scope scope = Scope.user(namespace);
         ByteString name = ByteString.copyFromUtf8(session.text());
-        return core.reads()
-                .large(ReadOptions.getDefaultInstance(), view -> core.replica().leaseKeys(session.delayLease()).stream()
+        return context.reads()
+                .large(ReadOptions.getDefaultInstance(), view -> context.replica().leaseKeys(session.delayLease()).stream()
                         .filter(key -> key.startsWith(scope.prefix()) && CompanionKeys.isDelay(key))
                         .flatMap(key -> get(view, scope, ScopedKey.key(key)).stream())
                         .filter(delay -> delay.getValue().equals(name))
@@ -123,27 +123,27 @@ public final class LocalLockState {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         if (delay.compareTo(Limits.LEASE_TTL_MIN) < 0) {
             Runnable revoke = () -> {
-                var unused = core.records()
+                var unused = context.records()
                         .commit(RecordCommand.by(JOB.in(namespace))
                                 .revoke(lease)
                                 .build())
                         .whenComplete((result, failure) -> ended.complete(null));
             };
-            var unused = core.threads().timer().schedule(revoke, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = context.threads().timer().schedule(revoke, delay.toNanos(), TimeUnit.NANOSECONDS);
         }
         return delay.compareTo(IMMEDIATE) < 0 ? ended : CompletableFuture.completedFuture(null);
     }
 
     /** Computes something on the read pool, after a linearizable read of the services. */
     public <T> CompletableFuture<T> withFreshServices(ConsulRequest request, Supplier<T> compute) {
-        return request.onEventLoop(core.records()
+        return request.onEventLoop(context.records()
                 .fresh(ReadOptions.getDefaultInstance())
-                .thenCompose(revision -> core.reads().pool().submit(compute)));
+                .thenCompose(revision -> context.reads().pool().submit(compute)));
     }
 
     /** The Raft state of this member, in the sections and with the names of {@code consul info}. */
     public Map<String, Map<String, String>> stats() {
-        ReplicaInfo info = core.replica().info();
+        ReplicaInfo info = context.replica().info();
         String leader = info.members().stream()
                 .filter(member -> member.name().equals(info.leader()))
                 .map(ReplicaInfo.MemberAddress::raftEndpoint)

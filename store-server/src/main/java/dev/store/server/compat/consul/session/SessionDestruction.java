@@ -74,7 +74,7 @@ final class SessionDestruction {
      * authorized as usual.
      */
     private CompletableFuture<List<KeyValue>> delayKeys() {
-        return request.onEventLoop(request.member().delayKeys(ConsulBackend.namespace(request), id));
+        return request.onEventLoop(request.lockState().delayKeys(ConsulBackend.namespace(request), id));
     }
 
     private CompletableFuture<Void> revokeLeases() {
@@ -107,7 +107,7 @@ final class SessionDestruction {
                         }
                     })
                     .thenCompose(done -> revokeLeases())
-                    .thenCompose(done -> request.onEventLoop(request.member()
+                    .thenCompose(done -> request.onEventLoop(request.lockState()
                             .expireShortDelay(ConsulBackend.namespace(request), lease, session.effectiveLockDelay())));
         });
     }

@@ -34,22 +34,22 @@ public final class SessionInvalidator {
     private static final Logger LOG = LoggerFactory.getLogger(SessionInvalidator.class);
     private static final int SESSIONS_IN_FLIGHT = 32;
 
-    private final ServerContext core;
+    private final ServerContext context;
     private final ServiceDirectory services;
-    private final LocalLockState member;
+    private final LocalLockState lockState;
 
     private record Watched(SessionId id, SessionRecord session, long createRevision) {}
 
     private record Failed(Watched watched, String reason) {}
 
-    public SessionInvalidator(ServerContext core, ServiceDirectory services, LocalLockState member) {
-        this.core = core;
+    public SessionInvalidator(ServerContext context, ServiceDirectory services, LocalLockState lockState) {
+        this.context = context;
         this.services = services;
-        this.member = member;
+        this.lockState = lockState;
     }
 
     CompletableFuture<Void> run(String namespace) {
-        return core.reads()
+        return context.reads()
                 .large(LocalLockState.LOCAL, view -> watched(view, namespace))
                 .thenCompose(sessions -> {
                     if (sessions.isEmpty()) {
@@ -59,11 +59,11 @@ public final class SessionInvalidator {
                             .mapToLong(Watched::createRevision)
                             .max()
                             .orElseThrow();
-                    return core.records()
+                    return context.records()
                             .fresh(LocalLockState.LOCAL.toBuilder()
                                     .setAtLeastRevision(newest)
                                     .build())
-                            .thenCompose(revision -> core.reads().pool().submit(() -> failed(namespace, sessions)))
+                            .thenCompose(revision -> context.reads().pool().submit(() -> failed(namespace, sessions)))
                             .thenCompose(failed -> invalidateAll(namespace, failed));
                 });
     }
@@ -106,11 +106,11 @@ public final class SessionInvalidator {
     private CompletableFuture<Void> invalidate(String namespace, Failed failed) {
         Watched watched = failed.watched;
         long delayLease = SessionId.randomLease();
-        return member.delayKeys(namespace, watched.id).thenCompose(keys -> {
+        return lockState.delayKeys(namespace, watched.id).thenCompose(keys -> {
             CompletableFuture<Boolean> applied = CompletableFuture.completedFuture(true);
             for (Command command : commands(namespace, watched, keys, delayLease)) {
                 applied = applied.thenCompose(exists -> exists
-                        ? core.records().commit(command).thenApply(result -> result.getTxn()
+                        ? context.records().commit(command).thenApply(result -> result.getTxn()
                                 .getSucceeded())
                         : CompletableFuture.completedFuture(false));
             }
@@ -123,7 +123,7 @@ public final class SessionInvalidator {
                             failed.reason);
                 }
                 return invalidated && !keys.isEmpty()
-                        ? member.expireShortDelay(namespace, delayLease, watched.session.effectiveLockDelay())
+                        ? lockState.expireShortDelay(namespace, delayLease, watched.session.effectiveLockDelay())
                         : CompletableFuture.completedFuture(null);
             });
         });
@@ -154,8 +154,8 @@ public final class SessionInvalidator {
 
     /** A client can write a session key itself, with any lease as the second half of the id. That lease must not be revoked for it. */
     private boolean ownsDelayLease(SessionId id, int delayKeys) {
-        LeaseState session = core.replica().lease(id.lease()).orElse(null);
-        LeaseState delay = core.replica().lease(id.delayLease()).orElse(null);
+        LeaseState session = context.replica().lease(id.lease()).orElse(null);
+        LeaseState delay = context.replica().lease(id.delayLease()).orElse(null);
         return session != null
                 && delay != null
                 && Objects.equals(session.owner(), delay.owner())

@@ -29,7 +29,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
     /** After this time, a Raft follower leaves a change to the leader. */
     private static final Duration FOLLOWER_RETENTION = Duration.ofSeconds(10);
 
-    private final ServerContext core;
+    private final ServerContext context;
     private final SessionInvalidator invalidator;
 
     /** When each namespace last changed, if no pass has started since. */
@@ -45,20 +45,20 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
         private boolean started;
     }
 
-    public SessionMonitor(ServerContext core, SessionInvalidator invalidator) {
-        this.core = core;
+    public SessionMonitor(ServerContext context, SessionInvalidator invalidator) {
+        this.context = context;
         this.invalidator = invalidator;
     }
 
     public void start(ServiceDirectory services) {
         services.addListener(this);
-        core.threads().every(Duration.ofSeconds(1), "consul-sessions", this::tick);
+        context.threads().every(Duration.ofSeconds(1), "consul-sessions", this::tick);
     }
 
     @Override
     public void changed(String namespace, Set<String> services) {
         markChanged(namespace);
-        if (core.replica().isLeader()) {
+        if (context.replica().isLeader()) {
             var unused = awaitExamined(namespace);
         }
     }
@@ -88,7 +88,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
         Pass next = new Pass();
         passes.put(namespace, next);
         var unused = before.thenComposeAsync(
-                        ready -> run(namespace, next), core.threads().watches())
+                        ready -> run(namespace, next), context.threads().watches())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         LOG.debug(
@@ -115,17 +115,17 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
 
     /** Starts the passes of a new leader, and repeats those that have failed. */
     private void tick() {
-        if (!core.replica().isLeader()) {
+        if (!context.replica().isLeader()) {
             long now = System.nanoTime();
             synchronized (this) {
                 changedAtNanos.values().removeIf(changedAt -> now - changedAt > FOLLOWER_RETENTION.toNanos());
             }
             return;
         }
-        long term = core.replica().term();
-        if (term != examinedTerm && core.replica().info().ready()) {
+        long term = context.replica().term();
+        if (term != examinedTerm && context.replica().info().ready()) {
             examinedTerm = term;
-            core.replica().leases().stream()
+            context.replica().leases().stream()
                     .map(LeaseState::namespace)
                     .distinct()
                     .forEach(this::markChanged);

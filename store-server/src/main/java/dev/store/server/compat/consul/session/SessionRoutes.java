@@ -83,7 +83,7 @@ public final class SessionRoutes {
         return (hasChecks
                         ? request.backend().requireSomeService(request)
                         : request.backend().permissions(request))
-                .thenCompose(permissions -> request.member().withFreshServices(request, () -> {
+                .thenCompose(permissions -> request.lockState().withFreshServices(request, () -> {
                     NodeHealth health = new NodeHealth(
                             request.backend().services(), permissions.namespace(), permissions::mayKnowOf);
                     health.problem(session).ifPresent(problem -> {

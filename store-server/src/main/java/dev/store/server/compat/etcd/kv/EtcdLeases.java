@@ -49,10 +49,10 @@ public final class EtcdLeases implements BindableService {
     private static final SecureRandom IDS = new SecureRandom();
 
     private final EtcdContext context;
-    private final LeaseAuthorizer guard;
+    private final LeaseAuthorizer leaseAuthorizer;
 
-    public EtcdLeases(EtcdContext context, LeaseAuthorizer guard) {
-        this.guard = guard;
+    public EtcdLeases(EtcdContext context, LeaseAuthorizer leaseAuthorizer) {
+        this.leaseAuthorizer = leaseAuthorizer;
         this.context = context;
     }
 
@@ -114,7 +114,7 @@ public final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     alive(request, context.replica().info().revision(), 0));
         }
-        return guard.keepAlive(caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), request.getID())
+        return leaseAuthorizer.keepAlive(caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), request.getID())
                 .thenApply(reply -> renewed(request, reply));
     }
 
@@ -135,7 +135,7 @@ public final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     notFound(request, context.replica().info().revision()));
         }
-        return guard.timeToLive(caller, LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(), request.getID())
+        return leaseAuthorizer.timeToLive(caller, LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(), request.getID())
                 .thenCompose(reply -> timeToLive(caller, request, reply));
     }
 
@@ -156,7 +156,7 @@ public final class EtcdLeases implements BindableService {
         // The limit on keys per lease bounds the response.
         return context.reads().large(EtcdContext.atLeast(reply.getRevision()), view -> {
             String method = LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName();
-            guard.requireReadableKeys(caller, method, context.replica().lease(request.getID()).stream());
+            leaseAuthorizer.requireReadableKeys(caller, method, context.replica().lease(request.getID()).stream());
             return response.addAllKeys(
                             VisibleLeases.to(caller, context.replica()).keys(request.getID()))
                     .build();
@@ -174,7 +174,7 @@ public final class EtcdLeases implements BindableService {
     private CompletableFuture<LeaseLeasesResponse> leaseLeases(Caller caller, LeaseLeasesRequest request) {
         return context.reads().large(ReadOptions.getDefaultInstance(), view -> {
             String method = LeaseGrpc.getLeaseLeasesMethod().getFullMethodName();
-            guard.requireReadableKeys(caller, method, context.replica().leases().stream());
+            leaseAuthorizer.requireReadableKeys(caller, method, context.replica().leases().stream());
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(context.headers().at(view.revision()));
             VisibleLeases.to(caller, context.replica())

@@ -16,7 +16,7 @@ public record EtcdContext(
         Reads reads,
         EtcdHeaders headers,
         InitialRevision initialRevision,
-        FeatureLevelBarrier upgrade,
+        FeatureLevelBarrier featureLevelBarrier,
         Executor executor) {
     /** Options for a local read that waits until this member has applied a revision. */
     public static ReadOptions atLeast(long revision) {

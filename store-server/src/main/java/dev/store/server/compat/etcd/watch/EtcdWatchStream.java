@@ -127,8 +127,8 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         } else if (output instanceof WatchOutput.Events events) {
             emit(watching, events);
         } else if (output instanceof WatchOutput.Progress reached) {
-            boolean asked = progress.reached(id, reached.revision());
-            if (!asked
+            boolean requested = progress.reached(id, reached.revision());
+            if (!requested
                     && !watching.spec.progressInterval().isZero()
                     && reached.revision() >= watching.spec.startRevision()) {
                 call().onNext(frame(response(id, reached.revision())));

@@ -49,8 +49,8 @@ final class ClusterBuilder {
     static Cluster of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
         boolean encrypted = TransportSocketBuilder.clientUsesTls(name, serviceState, nodeInfo);
         List<Port> ports = nodeInfo.isProxy() ? ports(serviceState.service(), name, nodeInfo, encrypted) : List.of();
-        boolean http2 = name.port().equals(CalledPort.GRPC)
-                || (!ports.isEmpty() && ports.stream().allMatch(CalledPort::isHttp2));
+        boolean http2 = name.port().equals(PortSelector.GRPC)
+                || (!ports.isEmpty() && ports.stream().allMatch(PortSelector::isHttp2));
         Cluster.EdsClusterConfig.Builder endpoints =
                 Cluster.EdsClusterConfig.newBuilder().setEdsConfig(ApiListenerBuilder.SAME_STREAM);
         Cluster.Builder cluster = Cluster.newBuilder()
@@ -68,7 +68,7 @@ final class ClusterBuilder {
         }
         if (encrypted) {
             cluster.setTransportSocket(TransportSocketBuilder.upstream(name, serviceState.policy(), nodeInfo, http2));
-        } else if (ports.stream().anyMatch(CalledPort::isEncrypted)) {
+        } else if (ports.stream().anyMatch(PortSelector::isEncrypted)) {
             cluster.addTransportSocketMatches(TransportSocketBuilder.forTlsOnlyPorts(http2));
         }
         ResolvedService service = serviceState.service();
@@ -78,7 +78,7 @@ final class ClusterBuilder {
             cluster.setCommonLbConfig(Cluster.CommonLbConfig.newBuilder()
                     .setHealthyPanicThreshold(Percent.newBuilder().setValue(service.protectPercent())));
         }
-        if (http2 || ports.stream().anyMatch(CalledPort::isHttp2)) {
+        if (http2 || ports.stream().anyMatch(PortSelector::isHttp2)) {
             cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(http2)));
         }
         return cluster.build();
@@ -88,7 +88,7 @@ final class ClusterBuilder {
             @Nullable ResolvedService service, ResourceName name, NodeInfo nodeInfo, boolean encrypted) {
         List<Port> ports = new ArrayList<>();
         for (InstanceState state : service == null ? List.<InstanceState>of() : service.instances()) {
-            Port port = CalledPort.of(state.getInstance(), name.port(), nodeInfo, encrypted);
+            Port port = PortSelector.of(state.getInstance(), name.port(), nodeInfo, encrypted);
             if (port != null) {
                 ports.add(port);
             }

@@ -85,13 +85,13 @@ final class EndpointBuilder {
                 .reduce(MAX_WEIGHT, Math::max);
         for (int i = 0; i < priorities.length; i++) {
             Instance instance = selected.get(i).getInstance();
-            Port port = CalledPort.of(instance, name.port(), nodeInfo, name.isEncrypted());
+            Port port = PortSelector.of(instance, name.port(), nodeInfo, name.isEncrypted());
             String address = addresses.apply(instance.getAddress());
             if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
                 long given = roundRobin || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
                 int weight = (int) Math.max(1, given * MAX_WEIGHT / maxWeight);
                 LbEndpoint.Builder endpoint = endpoint(address, port, weight);
-                if (nodeInfo.isProxy() && !name.isEncrypted() && CalledPort.isEncrypted(port)) {
+                if (nodeInfo.isProxy() && !name.isEncrypted() && PortSelector.isEncrypted(port)) {
                     endpoint.setMetadata(TransportSocketBuilder.TLS_ONLY_ENDPOINT);
                 }
                 LocalityKey localityKey =

@@ -27,7 +27,7 @@ public final class HostAddresses {
     /** How long the first lookup of a name may delay the endpoints of its service. */
     private static final long FIRST_LOOKUP_WAIT_MS = 1_000;
 
-    private final HostResolver lookups;
+    private final HostResolver resolver;
     private final Consumer<ServiceKey> changed;
     private final Map<String, Host> hosts = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
@@ -44,8 +44,8 @@ public final class HostAddresses {
      *
      * @param changed is called for each service whose instances have new addresses
      */
-    public HostAddresses(HostResolver lookups, Consumer<ServiceKey> changed) {
-        this.lookups = lookups;
+    public HostAddresses(HostResolver resolver, Consumer<ServiceKey> changed) {
+        this.resolver = resolver;
         this.changed = changed;
     }
 
@@ -103,7 +103,7 @@ public final class HostAddresses {
 
     private void lookUp(String name, Host host) {
         // A name that cannot be resolved keeps its previous address.
-        var unused = lookups.find(name, TIMEOUT_MS).whenComplete((found, failure) -> {
+        var unused = resolver.find(name, TIMEOUT_MS).whenComplete((found, failure) -> {
             if (found == null) {
                 lookupFinished(host);
             } else {

@@ -127,7 +127,7 @@ public record ResourceName(
     String cluster(String other, String qualifiedSubset, boolean grpcPort) {
         String name = other.equals(service) ? base : base.equals(service) ? other : namespace + "/" + other;
         if (grpcPort && (port.isEmpty() || !other.equals(service))) {
-            name = namespace + "/" + other + "/" + CalledPort.GRPC;
+            name = namespace + "/" + other + "/" + PortSelector.GRPC;
         }
         if (qualifiedSubset.isEmpty()) {
             return name;

@@ -8,7 +8,7 @@ import dev.store.server.compat.xds.v3.QueryParameterMatcher;
 import dev.store.server.compat.xds.v3.RegexMatcher;
 import dev.store.server.compat.xds.v3.RouteMatch;
 import dev.store.server.compat.xds.v3.StringMatcher;
-import dev.store.server.core.traffic.PolicyNotes;
+import dev.store.server.core.traffic.PolicyWarnings;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -28,7 +28,7 @@ public final class RouteMatchBuilder {
                         || match.getMethodsList().stream().anyMatch(POST::equalsIgnoreCase))
                 && match.getHeadersList().stream()
                         .noneMatch(header -> header.getName().startsWith(":"));
-        return (forGrpc || nodeInfo.isProxy()) && PolicyNotes.isUsable(match);
+        return (forGrpc || nodeInfo.isProxy()) && PolicyWarnings.isUsable(match);
     }
 
     /** Restricts a match to the requests whose authority matches a regular expression. */

@@ -31,7 +31,7 @@ public final class ServiceOutline {
     public void track(String namespace) {
         Map<String, Boolean> known = new ConcurrentHashMap<>();
         services.names(namespace)
-                .forEach(name -> known.put(name, CalledPort.hasSeparateGrpcPort(services.service(namespace, name))));
+                .forEach(name -> known.put(name, PortSelector.hasSeparateGrpcPort(services.service(namespace, name))));
         tracked.put(namespace, known);
     }
 
@@ -54,7 +54,7 @@ public final class ServiceOutline {
         if (service == null) {
             return known.remove(serviceKey.service()) != null || policyChanged;
         }
-        Boolean grpcPort = CalledPort.hasSeparateGrpcPort(service);
+        Boolean grpcPort = PortSelector.hasSeparateGrpcPort(service);
         return !grpcPort.equals(known.put(serviceKey.service(), grpcPort)) || policyChanged;
     }
 

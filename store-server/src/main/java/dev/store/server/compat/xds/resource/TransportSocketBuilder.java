@@ -78,8 +78,8 @@ public final class TransportSocketBuilder {
         return service != null
                 && !service.instances().isEmpty()
                 && service.instances().stream().allMatch(state -> {
-                    Port port = CalledPort.of(state.getInstance(), name.port(), nodeInfo, true);
-                    return port != null && CalledPort.isEncrypted(port);
+                    Port port = PortSelector.of(state.getInstance(), name.port(), nodeInfo, true);
+                    return port != null && PortSelector.isEncrypted(port);
                 });
     }
 
@@ -102,7 +102,7 @@ public final class TransportSocketBuilder {
                         .toList();
         return nodeInfo.certified()
                 && !registered.isEmpty()
-                && registered.stream().allMatch(CalledPort::isEncrypted);
+                && registered.stream().allMatch(PortSelector::isEncrypted);
     }
 
     /** The names of which an instance's certificate must have at least one. */

@@ -50,7 +50,7 @@ public final class XdsResourceCache {
     private final TrafficPolicies policies;
     private final HostAddresses addresses;
     private final ServiceOutline outline;
-    private final SharedNames names = new SharedNames();
+    private final ResourceNameInterner names = new ResourceNameInterner();
     private final Map<Key, CacheEntry> cache = new ConcurrentHashMap<>();
     private final ReferenceQueue<VersionedResource> collected = new ReferenceQueue<>();
 

@@ -14,7 +14,7 @@ import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
-import dev.store.server.compat.xds.sidecar.Outbound;
+import dev.store.server.compat.xds.sidecar.OutboundResources;
 import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
@@ -64,7 +64,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     private final UpdateOrder order = new UpdateOrder(ackStates);
     private final Set<String> obsolete = new HashSet<>();
     private @Nullable NodeInfo nodeInfo;
-    private @Nullable Outbound outbound;
+    private @Nullable OutboundResources outbound;
     private Set<String> subscribedNamespaces = Set.of();
     private volatile List<Rejection> rejections = List.of();
     private CanaryCandidate client = CanaryCandidate.UNKNOWN;
@@ -188,7 +188,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         client = NodeInfo.instance(node, caller.address());
         nodeInfo = NodeInfo.of(node, namespace, context.secrets().has(caller));
         outbound = nodeInfo.isProxy()
-                ? new Outbound(SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable)
+                ? new OutboundResources(SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable)
                 : null;
         description = NodeInfo.describe(node, namespace).toBuilder()
                 .setMember(context.member())
@@ -265,7 +265,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     }
 
     /** Subscribes to the changes that affect a proxy's route table. Must be called before that table is planned. */
-    private void subscribeToNamespaces(Outbound of) {
+    private void subscribeToNamespaces(OutboundResources of) {
         if (subscribedNamespaces.isEmpty()) {
             subscribedNamespaces = of.namespaces();
             subscribedNamespaces.forEach(name -> context.registry().subscribe(new ServiceKey(name, ""), namespace));
@@ -288,7 +288,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
      */
     private void findClusters() {
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
-        Outbound of = outbound;
+        OutboundResources of = outbound;
         if (of != null && clusters != null && clusters.isWildcard()) {
             subscribeToNamespaces(of);
             Set<String> wanted = of.clusters();
@@ -405,7 +405,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         if (kind == ResourceKind.SECRET) {
             return context.secrets().get(name.written(), caller);
         }
-        Outbound of = outbound;
+        OutboundResources of = outbound;
         if (of != null && name.service().isEmpty()) {
             subscribeToNamespaces(of);
             return of.resource(kind, name.written());

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts, updates, promotes and aborts canary releases. */
 public final class CanaryChanges {
-    private final ConfigContext parts;
+    private final ConfigContext context;
 
-    public CanaryChanges(ConfigContext parts) {
-        this.parts = parts;
+    public CanaryChanges(ConfigContext context) {
+        this.context = context;
     }
 
     /**
@@ -66,7 +66,7 @@ public final class CanaryChanges {
                 }
             }
             return ConfigGrayResponse.newBuilder()
-                    .setHeader(parts.headers().at(result.getRevision()))
+                    .setHeader(context.headers().at(result.getRevision()))
                     .setVersion(endsCanary ? before.getGrayVersion() : after.getGrayVersion())
                     .setNewestVersion(after.getDeleted() ? 0 : after.getNewestVersion())
                     .addAllWarnings(warnings)
@@ -80,8 +80,8 @@ public final class CanaryChanges {
         return new Change(caller, name, false) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
-                return parts.pool().submit(() -> {
-                    EntryState state = parts.view().entry(name);
+                return context.pool().submit(() -> {
+                    EntryState state = context.view().entry(name);
                     RecordCommand command = RecordCommand.by(caller);
                     PublishValidator.requireUnchanged(command, name, state);
                     command.whenModifiedAt(
@@ -136,13 +136,13 @@ public final class CanaryChanges {
                 name,
                 state,
                 request.getDraft().hasExpectedVersion() ? request.getDraft().getExpectedVersion() : null);
-        Publication release = new Publication(parts, order);
+        Publication release = new Publication(context, order);
         ConfigEntry next =
                 release.version(item, state, order).toBuilder().setGray(true).build();
         change.warnings.addAll(release.warnings());
         release.checkTogether(Map.of(name, next), command, revision);
         long newest = state == null ? 0 : state.record().getNewestVersion();
-        long firstKept = parts.validator().firstKept(name, state, 1, next.getVersion(), newest);
+        long firstKept = context.validator().firstKept(name, state, 1, next.getVersion(), newest);
         command.putReturningPrevious(
                 name.key(RecordKind.CONFIG),
                 VersionNumbers.with(state, next.getVersion())
@@ -173,8 +173,8 @@ public final class CanaryChanges {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
-                return content(state).thenCompose(version -> parts.pool().submit(() -> {
-                    parts.validator().content(name, version.getType(), version.getContent());
+                return content(state).thenCompose(version -> context.pool().submit(() -> {
+                    context.validator().content(name, version.getType(), version.getContent());
                     RecordCommand command = RecordCommand.by(caller);
                     PublishValidator.requireUnchanged(command, name, state);
                     PublishValidator.requireNoNewSchema(command, List.of(name), revision);
@@ -217,7 +217,7 @@ public final class CanaryChanges {
     }
 
     private EntryState activeCanary(EntryName name, ConfigEndGrayRequest request) {
-        EntryState state = parts.view().entry(name);
+        EntryState state = context.view().entry(name);
         if (state == null || state.record().getGrayVersion() == 0) {
             throw canaryNotFound(name);
         }
@@ -245,7 +245,7 @@ public final class CanaryChanges {
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                 .setAtLeastRevision(state.revision())
                 .build();
-        return parts.records().reads().large(local, view -> new ConfigKeyspaceReader(view)
+        return context.records().reads().large(local, view -> new ConfigKeyspaceReader(view)
                 .version(state.name(), state.record().getGrayVersion()));
     }
 

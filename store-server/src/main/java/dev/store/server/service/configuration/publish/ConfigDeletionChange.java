@@ -24,7 +24,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     /** One entry to delete. */
     public record Item(EntryName name, ConfigDeletion wanted) {}
 
-    private final ConfigContext parts;
+    private final ConfigContext context;
     private final Caller caller;
     private final List<Item> items;
     private final ConfigEntry attribution;
@@ -32,8 +32,8 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     /**
      * @param attribution carries the author and the comment
      */
-    public ConfigDeletionChange(Caller caller, ConfigContext parts, List<Item> items, ConfigEntry attribution) {
-        this.parts = parts;
+    public ConfigDeletionChange(Caller caller, ConfigContext context, List<Item> items, ConfigEntry attribution) {
+        this.context = context;
         this.caller = caller;
         this.items = items;
         this.attribution = attribution;
@@ -43,15 +43,15 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigDeleteResponse>> plan(long revision) {
         RecordCommand command = RecordCommand.by(caller);
         for (Item item : items) {
-            EntryState state = parts.view().entry(item.name);
+            EntryState state = context.view().entry(item.name);
             if (state == null || (!state.exists() && state.canary() == null)) {
                 throw ConfigKeyspaceReader.notFound(item.name);
             }
             PublishValidator.requireNoCanary(item.name, state);
             PublishValidator.requireVersion(
                     item.name, state, item.wanted.hasExpectedVersion() ? item.wanted.getExpectedVersion() : null);
-            long number = VersionNumbers.next(state, parts.headers().incarnation());
-            long firstKept = parts.validator().firstKept(item.name, state, 1, number, 0);
+            long number = VersionNumbers.next(state, context.headers().incarnation());
+            long firstKept = context.validator().firstKept(item.name, state, 1, number, 0);
             PublishValidator.requireUnchanged(command, item.name, state);
             command.putReturningPrevious(
                     item.name.key(RecordKind.CONFIG),
@@ -76,7 +76,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     @Override
     public ConfigDeleteResponse response(CommandResult result) {
         return ConfigDeleteResponse.newBuilder()
-                .setHeader(parts.headers().at(result.getRevision()))
+                .setHeader(context.headers().at(result.getRevision()))
                 .addAllOutcomes(Publication.outcomes(result))
                 .build();
     }

@@ -17,26 +17,26 @@ import java.util.concurrent.CompletableFuture;
 
 /** A dry run of a publication: runs every check and returns the diff, without writing. */
 public final class DryRun {
-    private final ConfigContext parts;
+    private final ConfigContext context;
     private final Publication.Request order;
     private final Publication release;
 
-    public DryRun(ConfigContext parts, Publication.Request order, Publication release) {
-        this.parts = parts;
+    public DryRun(ConfigContext context, Publication.Request order, Publication release) {
+        this.context = context;
         this.order = order;
         this.release = release;
     }
 
     public CompletableFuture<ConfigPublishResponse> run() {
-        return parts.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
+        return context.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
             ReadOptions local = ReadOptions.newBuilder()
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                     .setAtLeastRevision(revision)
                     .build();
-            return parts.records().reads().large(local, view -> {
+            return context.records().reads().large(local, view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
                 ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder()
-                        .setHeader(parts.headers().at(stored.revision()));
+                        .setHeader(context.headers().at(stored.revision()));
                 int left = Limits.RESULT_BYTES;
                 Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
                 for (Publication.Item item : order.drafts()) {
@@ -55,7 +55,7 @@ public final class DryRun {
      */
     private ConfigOutcome outcome(
             ConfigKeyspaceReader stored, Publication.Item item, int maxBytes, Map<EntryName, ConfigEntry> versions) {
-        EntryState state = parts.view().entry(item.name());
+        EntryState state = context.view().entry(item.name());
         ConfigEntry next = release.next(item, state);
         versions.put(item.name(), next);
         long before = state == null ? 0 : state.newestNumber();

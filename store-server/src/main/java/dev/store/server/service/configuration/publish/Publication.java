@@ -18,7 +18,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
-import dev.store.server.service.configuration.format.SpringReading;
+import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
@@ -62,33 +62,33 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     /** One entry to publish. */
     public record Item(EntryName name, ConfigDraft draft) {}
 
-    private final ConfigContext parts;
+    private final ConfigContext context;
     private final Request order;
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
-    public Publication(ConfigContext parts, Request order) {
-        this.parts = parts;
+    public Publication(ConfigContext context, Request order) {
+        this.context = context;
         this.order = order;
     }
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigPublishResponse>> plan(long revision) {
-        return parts.expiry()
+        return context.expiry()
                 .oldestToKeep(order.drafts.stream().map(Item::name).toList())
                 .thenCompose(young -> {
                     boolean heavy = order.drafts.stream().anyMatch(this::heavy);
                     return heavy
-                            ? parts.pool().submit(() -> plan(revision, young))
+                            ? context.pool().submit(() -> plan(revision, young))
                             : CompletableFuture.completedFuture(plan(revision, young));
                 });
     }
 
     private boolean heavy(Item item) {
-        ConfigEntry kept = kept(parts.view().entry(item.name));
+        ConfigEntry kept = kept(context.view().entry(item.name));
         ConfigType type = kept != null && (item.draft.getKeepMetadata() || item.draft.getKeepType())
                 ? kept.getType()
                 : item.draft.getType();
-        return parts.validator().isExpensive(item.name, type, item.draft.getContent());
+        return context.validator().isExpensive(item.name, type, item.draft.getContent());
     }
 
     /** The current version, from which a draft may inherit metadata; null if there is none. */
@@ -101,11 +101,11 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     private OptimisticTxnRunner.Plan<ConfigPublishResponse> plan(long revision, Map<EntryName, Long> young) {
         RecordCommand command = RecordCommand.by(order.by);
         ConfigPublishResponse.Builder unchanged =
-                ConfigPublishResponse.newBuilder().setHeader(parts.headers().at(revision));
+                ConfigPublishResponse.newBuilder().setHeader(context.headers().at(revision));
         boolean changes = false;
         Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
         for (Item item : order.drafts) {
-            EntryState state = parts.view().entry(item.name);
+            EntryState state = context.view().entry(item.name);
             ConfigEntry next = next(item, state);
             versions.put(item.name, next);
             boolean differs = order.force || differs(state, next);
@@ -139,11 +139,11 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                     case CONFIG_CAUSE_ROLLBACK -> ConfigGrpc.getRollbackMethod();
                     default -> ConfigGrpc.getPublishMethod();
                 };
-        parts.validator().checkTogether(order.by, method.getFullMethodName(), versions, command, revision);
+        context.validator().checkTogether(order.by, method.getFullMethodName(), versions, command, revision);
     }
 
     private void put(RecordCommand command, EntryName name, @Nullable EntryState state, ConfigEntry next, long young) {
-        long firstKept = parts.validator().firstKept(name, state, young, next.getVersion(), 0);
+        long firstKept = context.validator().firstKept(name, state, young, next.getVersion(), 0);
         command.putReturningPrevious(
                 name.key(RecordKind.CONFIG),
                 VersionNumbers.with(state, next.getVersion())
@@ -167,7 +167,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     ConfigEntry version(Item item, @Nullable EntryState state, Request from) {
         ConfigDraft draft = item.draft;
         ConfigEntry.Builder next = ConfigEntry.newBuilder()
-                .setVersion(VersionNumbers.next(state, parts.headers().incarnation()))
+                .setVersion(VersionNumbers.next(state, context.headers().incarnation()))
                 .setType(draft.getType())
                 .setContent(draft.getContent())
                 .putAllLabels(draft.getLabelsMap())
@@ -193,9 +193,9 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 next.setDescription(kept.getDescription());
             }
         }
-        parts.validator().content(item.name, next.getType(), draft.getContent()).ifPresent(difference -> {
+        context.validator().content(item.name, next.getType(), draft.getContent()).ifPresent(difference -> {
             // A rollback restores content that applications have already run with.
-            if (item.name.group().equals(SpringReading.GROUP) && from.cause != ConfigCause.CONFIG_CAUSE_ROLLBACK) {
+            if (item.name.group().equals(SpringCompatibilityCheck.GROUP) && from.cause != ConfigCause.CONFIG_CAUSE_ROLLBACK) {
                 throw new StoreException(
                         ErrorCode.SCHEMA_VIOLATED,
                         "content of " + item.name + ": " + difference,
@@ -226,12 +226,12 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     @Override
     public ConfigPublishResponse response(CommandResult result) {
-        return response(parts, result).toBuilder().addAllWarnings(warnings).build();
+        return response(context, result).toBuilder().addAllWarnings(warnings).build();
     }
 
-    static ConfigPublishResponse response(ConfigContext parts, CommandResult result) {
+    static ConfigPublishResponse response(ConfigContext context, CommandResult result) {
         return ConfigPublishResponse.newBuilder()
-                .setHeader(parts.headers().at(result.getRevision()))
+                .setHeader(context.headers().at(result.getRevision()))
                 .addAllOutcomes(outcomes(result))
                 .build();
     }

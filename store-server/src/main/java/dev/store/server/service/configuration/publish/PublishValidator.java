@@ -18,7 +18,7 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.format.ContentParser;
-import dev.store.server.service.configuration.format.SpringReading;
+import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.state.ConfigView;
@@ -122,7 +122,7 @@ public final class PublishValidator {
                 schema.check(name, tree);
             }
         }
-        return SpringReading.difference(type, content, tree);
+        return SpringCompatibilityCheck.difference(type, content, tree);
     }
 
     /**

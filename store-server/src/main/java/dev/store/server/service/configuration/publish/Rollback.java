@@ -19,13 +19,13 @@ import java.util.concurrent.CompletableFuture;
  * deleted it, and a retry must still get the original response.
  */
 public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishResponse> {
-    private final ConfigContext parts;
+    private final ConfigContext context;
     private final EntryName name;
     private final ConfigRollbackRequest request;
     private final Caller caller;
 
-    public Rollback(Caller caller, ConfigContext parts, EntryName name, ConfigRollbackRequest request) {
-        this.parts = parts;
+    public Rollback(Caller caller, ConfigContext context, EntryName name, ConfigRollbackRequest request) {
+        this.context = context;
         this.name = name;
         this.request = request;
         this.caller = caller;
@@ -33,10 +33,10 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigPublishResponse>> plan(long revision) {
-        return parts.records()
+        return context.records()
                 .reads()
                 .large(ReadOptions.getDefaultInstance(), view -> old(new ConfigKeyspaceReader(view)))
-                .thenCompose(old -> new Publication(parts, order(old)).plan(revision));
+                .thenCompose(old -> new Publication(context, order(old)).plan(revision));
     }
 
     private ConfigEntry old(ConfigKeyspaceReader stored) {
@@ -72,6 +72,6 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
 
     @Override
     public ConfigPublishResponse response(CommandResult result) {
-        return Publication.response(parts, result);
+        return Publication.response(context, result);
     }
 }

@@ -22,7 +22,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.format.ContentParser;
-import dev.store.server.service.configuration.format.SpringReading;
+import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
@@ -40,10 +40,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 public final class SchemaChanges {
     private static final int MAX_VIOLATIONS = 100;
 
-    private final ConfigContext parts;
+    private final ConfigContext context;
 
-    public SchemaChanges(ConfigContext parts) {
-        this.parts = parts;
+    public SchemaChanges(ConfigContext context) {
+        this.context = context;
     }
 
     public CompletableFuture<ConfigSetSchemaResponse> set(Caller caller, ConfigSetSchemaRequest request) {
@@ -52,9 +52,9 @@ public final class SchemaChanges {
         if (request.getSchema().size() > Limits.CONFIG_SCHEMA_BYTES) {
             throw ConfigRequests.tooLarge("schema", request.getSchema().size() + " bytes", Limits.CONFIG_SCHEMA_BYTES);
         }
-        return parts.pool()
+        return context.pool()
                 .submit(() -> JsonSchema.compile(request.getSchema()))
-                .thenCompose(schema -> parts.txnRunner().run(caller, new Attach(caller, target, request, schema)));
+                .thenCompose(schema -> context.txnRunner().run(caller, new Attach(caller, target, request, schema)));
     }
 
     private final class Attach implements OptimisticTxnRunner.Change<ConfigSetSchemaResponse> {
@@ -77,12 +77,12 @@ public final class SchemaChanges {
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                     .setAtLeastRevision(revision)
                     .build();
-            return parts.records().reads().large(local, view -> {
+            return context.records().reads().large(local, view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
                 List<ConfigViolation> violations = violations(stored);
                 if (request.getDryRun()) {
                     return OptimisticTxnRunner.Plan.unchanged(ConfigSetSchemaResponse.newBuilder()
-                            .setHeader(parts.headers().at(stored.revision()))
+                            .setHeader(context.headers().at(stored.revision()))
                             .addAllViolations(violations)
                             .addAllWarnings(warnings)
                             .build());
@@ -139,9 +139,9 @@ public final class SchemaChanges {
                                     + " cannot be validated against a schema"))
                     : schema.violations(tree);
             Optional<String> difference = tree != null && found.isEmpty()
-                    ? SpringReading.difference(entry.getType(), entry.getContent(), tree)
+                    ? SpringCompatibilityCheck.difference(entry.getType(), entry.getContent(), tree)
                     : Optional.empty();
-            if (difference.isPresent() && name.group().equals(SpringReading.GROUP)) {
+            if (difference.isPresent() && name.group().equals(SpringCompatibilityCheck.GROUP)) {
                 found = List.of(new JsonSchema.Violation("", difference.get()));
             } else if (difference.isPresent() && warnings.size() < MAX_VIOLATIONS) {
                 warnings.add(name + ": " + difference.get());
@@ -161,7 +161,7 @@ public final class SchemaChanges {
         @Override
         public ConfigSetSchemaResponse response(CommandResult result) {
             return ConfigSetSchemaResponse.newBuilder()
-                    .setHeader(parts.headers().at(result.getRevision()))
+                    .setHeader(context.headers().at(result.getRevision()))
                     .addAllWarnings(warnings)
                     .build();
         }
@@ -182,10 +182,10 @@ public final class SchemaChanges {
 
     public CompletableFuture<ConfigDeleteSchemaResponse> delete(Caller caller, ConfigDeleteSchemaRequest request) {
         EntryName target = ConfigRequests.entryOrGroup(caller.namespace(), request.getGroup(), request.getName());
-        return parts.txnRunner().run(caller, new OptimisticTxnRunner.Change<ConfigDeleteSchemaResponse>() {
+        return context.txnRunner().run(caller, new OptimisticTxnRunner.Change<ConfigDeleteSchemaResponse>() {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigDeleteSchemaResponse>> plan(long revision) {
-                if (parts.view().schema(target) == null) {
+                if (context.view().schema(target) == null) {
                     throw new StoreException(
                             ErrorCode.SCHEMA_NOT_FOUND,
                             "schema: " + target + " (expected: an entry or group with a schema)");
@@ -198,7 +198,7 @@ public final class SchemaChanges {
             @Override
             public ConfigDeleteSchemaResponse response(CommandResult result) {
                 return ConfigDeleteSchemaResponse.newBuilder()
-                        .setHeader(parts.headers().at(result.getRevision()))
+                        .setHeader(context.headers().at(result.getRevision()))
                         .build();
             }
         });
@@ -208,13 +208,13 @@ public final class SchemaChanges {
         String namespace = caller.namespace();
         String group = ConfigRequests.groupFilter(request.getGroup());
         Requests.read(request.getRead());
-        return parts.records().fresh(request.getRead()).thenApply(revision -> {
+        return context.records().fresh(request.getRead()).thenApply(revision -> {
             ConfigListSchemasResponse.Builder response = ConfigListSchemasResponse.newBuilder()
-                    .setHeader(parts.headers().at(revision));
+                    .setHeader(context.headers().at(revision));
             long bytes = 0;
             EntryName from = new EntryName(namespace, group, "");
             for (Map.Entry<EntryName, AttachedSchema> schema :
-                    parts.view().schemasFrom(from).entrySet()) {
+                    context.view().schemasFrom(from).entrySet()) {
                 EntryName name = schema.getKey();
                 if (!name.namespace().equals(namespace)
                         || !(group.isEmpty() || name.group().equals(group))) {

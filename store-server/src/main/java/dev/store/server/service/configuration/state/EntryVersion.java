@@ -46,7 +46,7 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
         } catch (InvalidProtocolBufferException e) {
             throw ConfigKeyspaceReader.corrupt(name, e);
         }
-        RecordCreator maker =
+        RecordCreator creator =
                 RecordCreator.of(row, record.getPrincipal(), record.getFromAddress(), record.getFromInterface());
         ConfigEntry.Builder entry = ConfigEntry.newBuilder()
                 .setKey(name.toKey())
@@ -58,11 +58,11 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
                 .setSizeBytes(record.getContent().size())
                 .setCause(record.getCause())
                 .setFromVersion(record.getFromVersion())
-                .setPrincipal(maker.principal())
+                .setPrincipal(creator.principal())
                 .setAuthor(record.getAuthor())
                 .setComment(record.getComment())
-                .setFromAddress(maker.address())
-                .setFromInterface(maker.via())
+                .setFromAddress(creator.address())
+                .setFromInterface(creator.via())
                 // Use the creation time, because a promotion rewrites the row later.
                 .setPublishedAtMs(row.createdAtMs())
                 .setRevision(row.createRevision())

@@ -30,7 +30,7 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
     private static final int MESSAGE_BYTES = 1 << 20;
     private static final int MESSAGES_PER_TURN = 64;
 
-    private final SubscriberContext parts;
+    private final SubscriberContext context;
     private final Caller caller;
 
     private volatile @Nullable CompletableFuture<?> awaited;
@@ -48,11 +48,11 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
 
     public ConfigStream(
             ServerCallStreamObserver<ConfigSubscribeResponse> call,
-            SubscriberContext parts,
+            SubscriberContext context,
             Caller caller,
             Executor executor) {
         super(call, executor);
-        this.parts = parts;
+        this.context = context;
         this.caller = caller;
     }
 
@@ -67,7 +67,7 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
     protected void release() {
         releaseQuota.run();
         if (subscriber != null) {
-            parts.subscriptions().remove(subscriber);
+            context.subscriptions().remove(subscriber);
         }
         ready.clear();
     }
@@ -101,7 +101,7 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
                 ack.toBuilder()
                         .setFailure(ConfigRequests.sanitize(ack.getFailure()))
                         .build(),
-                parts.clock().getAsLong());
+                context.clock().getAsLong());
     }
 
     private void begin(ConfigSubscription subscription) {
@@ -112,13 +112,13 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
         ConfigRequests.subscription(subscription);
         ConfigSubscriberState made =
                 new ConfigSubscriberState(caller.in(subscription.getNamespace()), subscription, this::wake, this::stop);
-        releaseQuota = parts.quotas().watch(made.namespace());
-        CompletableFuture<Long> fresh = parts.fresh(subscription.getAtLeastRevision());
+        releaseQuota = context.quotas().watch(made.namespace());
+        CompletableFuture<Long> fresh = context.fresh(subscription.getAtLeastRevision());
         await(fresh, () -> {
-            if (made.isAheadOf(parts.view())) {
+            if (made.isAheadOf(context.view())) {
                 // Either this member lags behind the previous one, or the known versions are gone. A linearizable read
                 // tells which.
-                CompletableFuture<Long> newest = parts.newest();
+                CompletableFuture<Long> newest = context.newest();
                 await(newest, () -> begin(made, newest.join()));
             } else {
                 begin(made, fresh.join());
@@ -126,13 +126,13 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
         });
     }
 
-    private void begin(ConfigSubscriberState made, long shown) {
-        parts.view().withStableState(revision -> {
+    private void begin(ConfigSubscriberState made, long startRevision) {
+        context.view().withStableState(revision -> {
             // Later changes are queued for the subscriber. The current state is sent first.
-            parts.subscriptions().add(made);
+            context.subscriptions().add(made);
             subscriber = made;
-            reached = Math.max(revision, shown);
-            states = made.currentStates(parts.view()).iterator();
+            reached = Math.max(revision, startRevision);
+            states = made.currentStates(context.view()).iterator();
         });
     }
 
@@ -214,16 +214,16 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
         if (message.getChangesCount() == 0 && !message.getInStep()) {
             return null;
         }
-        return message.setHeader(parts.headers().at(reached)).build();
+        return message.setHeader(context.headers().at(reached)).build();
     }
 
     private boolean nextStates(ConfigSubscriberState running) {
         if (running.takeLagged()) {
             occasion = DeliveryPlan.Trigger.LAGGED;
-            parts.view().withStableState(revision -> {
+            context.view().withStableState(revision -> {
                 // The current state includes the changes queued meanwhile. They are recognized as already sent later.
                 reached = Math.max(reached, revision);
-                states = running.currentStates(parts.view()).iterator();
+                states = running.currentStates(context.view()).iterator();
             });
             return true;
         }
@@ -260,7 +260,7 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
             ready.add(change(running, version.entry(), kind));
             return;
         }
-        CompletableFuture<SubscriberContext.History> history = parts.history(state.name(), plan, reached);
+        CompletableFuture<SubscriberContext.History> history = context.history(state.name(), plan, reached);
         await(history, () -> {
             SubscriberContext.History found = history.join();
             ConfigChangeKind why = found.gap() ? ConfigChangeKind.CONFIG_CHANGE_KIND_GAP : kind;
@@ -273,7 +273,7 @@ public final class ConfigStream extends RequestStream<ConfigSubscribeRequest, Co
     }
 
     private ConfigChange change(ConfigSubscriberState running, ConfigEntry entry, ConfigChangeKind kind) {
-        ConfigEntry shape = running.withJson() ? parts.json().with(entry) : entry;
+        ConfigEntry shape = running.withJson() ? context.json().with(entry) : entry;
         return ConfigChange.newBuilder().setEntry(shape).setKind(kind).build();
     }
 }

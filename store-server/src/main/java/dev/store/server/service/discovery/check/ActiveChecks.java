@@ -40,7 +40,7 @@ public final class ActiveChecks {
     private final Replica replica;
     private final MemberClients others;
     private final ServiceRegistry registry;
-    private final CheckProber probes;
+    private final CheckProber prober;
     private final ScheduledExecutorService timer;
     private final Set<String> reachable = ConcurrentHashMap.newKeySet();
     private final Map<CheckId, Running> running = new HashMap<>();
@@ -49,12 +49,12 @@ public final class ActiveChecks {
             Replica replica,
             MemberClients others,
             ServiceRegistry registry,
-            CheckProber probes,
+            CheckProber prober,
             ScheduledExecutorService timer) {
         this.replica = replica;
         this.others = others;
         this.registry = registry;
-        this.probes = probes;
+        this.prober = prober;
         this.timer = timer;
     }
 
@@ -177,7 +177,7 @@ public final class ActiveChecks {
         }
 
         private void probe() {
-            var unused = probes.probe(check).whenComplete((found, failure) -> {
+            var unused = prober.probe(check).whenComplete((found, failure) -> {
                 if (canceled) {
                     return;
                 }

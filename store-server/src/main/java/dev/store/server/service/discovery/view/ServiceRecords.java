@@ -22,7 +22,7 @@ final class ServiceRecords {
     private static final int SIZE_BYTES = 600;
 
     private final String name;
-    private final InstanceInterner parts;
+    private final InstanceInterner interner;
     private final NavigableMap<InstanceKey, InstanceRecords> instances = new TreeMap<>();
     private @Nullable ServiceRecords before;
     private @Nullable ServiceRecord service;
@@ -36,9 +36,9 @@ final class ServiceRecords {
      * @param before the records that are being replaced by a reload, if any. Unchanged registrations are shared with
      *     them, so that a reload does not need twice the memory.
      */
-    ServiceRecords(String name, InstanceInterner parts, @Nullable ServiceRecords before) {
+    ServiceRecords(String name, InstanceInterner interner, @Nullable ServiceRecords before) {
         this.name = name;
-        this.parts = parts;
+        this.interner = interner;
         this.before = before;
     }
 
@@ -119,7 +119,7 @@ final class ServiceRecords {
     private InstanceRecord definition(InstanceKey key, KeyRecord current) throws InvalidProtocolBufferException {
         InstanceRecords shown = before == null ? null : before.instances.get(key);
         InstanceRecord same = shown == null ? null : shown.definitionAt(current.modRevision());
-        return same == null ? parts.of(key, InstanceRecord.parseFrom(current.value())) : same;
+        return same == null ? interner.of(key, InstanceRecord.parseFrom(current.value())) : same;
     }
 
     /** Builds a snapshot; null if the service has neither a record nor instances. */

@@ -45,7 +45,7 @@ public final class ServiceView implements RecordView {
 
     private final List<ServiceDirectory.ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("services and their instances", 3);
-    private final InstanceInterner parts = new InstanceInterner();
+    private final InstanceInterner interner = new InstanceInterner();
     private long heldBytes;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
@@ -105,8 +105,8 @@ public final class ServiceView implements RecordView {
 
     /** A live view of all services in a namespace, sorted by name. */
     public NavigableMap<String, ServiceSnapshot> services(String namespace) {
-        Published shown = published.get(namespace);
-        return shown == null ? new ConcurrentSkipListMap<>() : shown.services;
+        Published visible = published.get(namespace);
+        return visible == null ? new ConcurrentSkipListMap<>() : visible.services;
     }
 
     /** All services of a namespace, and the records of its nodes. */
@@ -118,22 +118,22 @@ public final class ServiceView implements RecordView {
 
     /** The instances that the index has under a name. */
     public List<LiveInstance> find(String namespace, InstanceIndex.By by, String name) {
-        Published shown = published.get(namespace);
-        return shown == null
+        Published visible = published.get(namespace);
+        return visible == null
                 ? List.of()
-                : shown.index.find(by, name).stream()
+                : visible.index.find(by, name).stream()
                         .flatMap(key -> Stream.ofNullable(find(namespace, key)))
                         .toList();
     }
 
     /** The names of the known services that equal this name if letter case is ignored. */
     List<String> spellings(String namespace, String service) {
-        Published shown = published.get(namespace);
-        return shown == null
+        Published visible = published.get(namespace);
+        return visible == null
                 ? List.of()
-                : shown.index
+                : visible.index
                         .spellings(service)
-                        .filter(shown.services::containsKey)
+                        .filter(visible.services::containsKey)
                         .sorted()
                         .toList();
     }
@@ -217,19 +217,19 @@ public final class ServiceView implements RecordView {
         heldBytes = 0;
         Map<String, Published> fresh = new ConcurrentHashMap<>();
         records.forEach((namespace, services) -> {
-            Published shown = new Published();
+            Published visible = new Published();
             // Nodes come first, because instances inherit their state.
             services.values().stream()
                     .sorted(Comparator.comparing(service -> !service.name().equals(Instances.NODES)))
                     .forEach(service -> {
                         service.loaded();
-                        if (shown.nodes != null) {
-                            service.keys().forEach(key -> service.attachNode(key, shown.nodes, 0));
+                        if (visible.nodes != null) {
+                            service.keys().forEach(key -> service.attachNode(key, visible.nodes, 0));
                         }
                         heldBytes += service.sizeBytes();
-                        shown.set(service.name(), service.snapshot(revision), service.keys());
+                        visible.set(service.name(), service.snapshot(revision), service.keys());
                     });
-            fresh.put(namespace, shown);
+            fresh.put(namespace, visible);
         });
         memory.setHeldBytes(heldBytes);
         published = fresh;
@@ -252,7 +252,7 @@ public final class ServiceView implements RecordView {
     }
 
     private void publish(String namespace, List<RecordChange> changes, long revision) {
-        Published shown = published.computeIfAbsent(namespace, key -> new Published());
+        Published visible = published.computeIfAbsent(namespace, key -> new Published());
         // Each changed service, with those of its instances whose definition or node has changed.
         Map<String, Set<InstanceKey>> changed = new LinkedHashMap<>();
         for (RecordChange change : changes) {
@@ -265,9 +265,9 @@ public final class ServiceView implements RecordView {
         }
         Set<InstanceKey> nodes = changed.get(Instances.NODES);
         if (nodes != null) {
-            publish(namespace, shown, Instances.NODES, nodes, revision);
+            publish(namespace, visible, Instances.NODES, nodes, revision);
             for (InstanceKey node : nodes) {
-                for (InstanceKey key : shown.index.find(InstanceIndex.By.HOST, node.node())) {
+                for (InstanceKey key : visible.index.find(InstanceIndex.By.HOST, node.node())) {
                     changed.computeIfAbsent(key.service(), name -> new HashSet<>())
                             .add(key);
                 }
@@ -275,21 +275,21 @@ public final class ServiceView implements RecordView {
         }
         changed.forEach((service, keys) -> {
             if (!service.equals(Instances.NODES)) {
-                publish(namespace, shown, service, keys, revision);
+                publish(namespace, visible, service, keys, revision);
             }
         });
         memory.setHeldBytes(heldBytes);
         listeners.forEach(listener -> listener.changed(namespace, changed.keySet()));
     }
 
-    private void publish(String namespace, Published shown, String name, Set<InstanceKey> keys, long revision) {
+    private void publish(String namespace, Published visible, String name, Set<InstanceKey> keys, long revision) {
         Map<String, ServiceRecords> services = records.getOrDefault(namespace, Map.of());
         ServiceRecords service = services.get(name);
         if (service != null && !name.equals(Instances.NODES)) {
-            keys.forEach(key -> service.attachNode(key, shown.nodes, revision));
+            keys.forEach(key -> service.attachNode(key, visible.nodes, revision));
         }
         ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision);
-        shown.set(name, snapshot, keys);
+        visible.set(name, snapshot, keys);
         if (snapshot == null) {
             services.remove(name);
             heldBytes -= service == null ? 0 : service.sizeBytes();
@@ -302,7 +302,7 @@ public final class ServiceView implements RecordView {
                         RecordKey.parts(key, 1).get(0),
                         name -> new ServiceRecords(
                                 name,
-                                parts,
+                                interner,
                                 records.getOrDefault(namespace, Map.of()).get(name)));
     }
 }

@@ -40,7 +40,7 @@ public final class AutoCompaction {
     private final LongSupplier wallTimeMs;
     private final RetentionPlan plan;
     private final RevisionTimeline timeline;
-    private final TrustedClock credited = new TrustedClock();
+    private final TrustedClock trustedClock = new TrustedClock();
     private volatile long proposed;
     /** Whether a future timestamp has been logged. Used only by the job's thread. */
     private boolean futureTimestampLogged;
@@ -70,7 +70,7 @@ public final class AutoCompaction {
             long nanos = nanoTime.getAsLong();
             long newestMs = newestMs(history);
             long seenOld = timeline.observe(history.currentRevision(), nanos);
-            long creditedMs = credited.advance(newestMs, leads, nanos);
+            long creditedMs = trustedClock.advance(newestMs, leads, nanos);
             warnIfAhead(info, newestMs);
             if (!leads) {
                 return;

@@ -210,12 +210,12 @@ class EtcdLocksTest {
         LeaderKey first = here.elections().campaign(campaign(lease(), "one")).getLeader();
         ListenableFuture<CampaignResponse> second = there.waitingElections().campaign(campaign(lease(), "two"));
         awaitQueueLength(2);
-        LeaderRequest asked = LeaderRequest.newBuilder().setName(bytes(name)).build();
-        Iterator<LeaderResponse> seen = there.elections().observe(asked);
+        LeaderRequest leaderRequest = LeaderRequest.newBuilder().setName(bytes(name)).build();
+        Iterator<LeaderResponse> seen = there.elections().observe(leaderRequest);
 
         assertThat(first.getName()).isEqualTo(bytes(name));
         assertThat(first.getRev()).isPositive();
-        assertThat(there.elections().leader(asked).getKv().getValue()).isEqualTo(bytes("one"));
+        assertThat(there.elections().leader(leaderRequest).getKv().getValue()).isEqualTo(bytes("one"));
         assertThat(seen.next().getKv().getValue()).isEqualTo(bytes("one"));
         here.elections()
                 .proclaim(ProclaimRequest.newBuilder()

@@ -46,7 +46,7 @@ class GatewayPermissionsTest extends OneNode {
                                     .build());
                 }
                 passed.add(RawHttp.isAllowed(
-                        http.response("POST", "/v3" + path.getKey(), caller, request(path.getValue(), name))));
+                        http.send("POST", "/v3" + path.getKey(), caller, request(path.getValue(), name))));
                 callers.enforce();
             }
             wrong.add(table.compare(path.getValue().getFullMethodName(), passed));

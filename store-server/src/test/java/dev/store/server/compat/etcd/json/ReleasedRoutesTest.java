@@ -2,7 +2,7 @@ package dev.store.server.compat.etcd.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.testing.Released;
+import dev.store.server.testing.ReleasedLists;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,6 +16,6 @@ class ReleasedRoutesTest {
                 .filter(path -> EtcdPaths.method(path) != null)
                 .toList();
 
-        assertThat(Released.missing("routes.txt", served)).isEmpty();
+        assertThat(ReleasedLists.missing("routes.txt", served)).isEmpty();
     }
 }

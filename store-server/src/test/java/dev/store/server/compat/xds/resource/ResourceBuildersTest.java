@@ -280,8 +280,8 @@ class ResourceBuildersTest {
         Instance both =
                 Instance.newBuilder().addPorts(encrypted).addPorts(plain).build();
 
-        assertThat(CalledPort.of(both, "", GRPC, false)).isEqualTo(plain);
-        assertThat(CalledPort.of(both, "", GRPC, true)).isEqualTo(encrypted);
+        assertThat(PortSelector.of(both, "", GRPC, false)).isEqualTo(plain);
+        assertThat(PortSelector.of(both, "", GRPC, true)).isEqualTo(encrypted);
     }
 
     @Test
@@ -318,7 +318,7 @@ class ResourceBuildersTest {
     void aProxySendsGrpcCallsToTheGrpcPort() {
         ResolvedService service = service(instance("127.0.0.1", "a", 0));
         ServiceState serviceState = new ServiceState(service, TrafficPolicy.getDefaultInstance());
-        ResourceName grpc = name(name("shop").cluster("shop", "", CalledPort.hasSeparateGrpcPort(service)));
+        ResourceName grpc = name(name("shop").cluster("shop", "", PortSelector.hasSeparateGrpcPort(service)));
 
         assertThat(EndpointBuilder.of(grpc, serviceState, serviceState, PROXY, host -> host)
                         .getEndpointsList())

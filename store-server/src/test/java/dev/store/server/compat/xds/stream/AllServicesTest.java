@@ -38,7 +38,7 @@ class AllServicesTest extends OneNode {
     void connect() {
         register("front", "1");
         envoy = ScriptedClient.delta(node().channel());
-        envoy.send(ask(ResourceKind.CLUSTER)
+        envoy.send(request(ResourceKind.CLUSTER)
                 .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
                 .build());
     }
@@ -73,7 +73,7 @@ class AllServicesTest extends OneNode {
                         .build());
     }
 
-    private static DeltaDiscoveryRequest.Builder ask(ResourceKind kind) {
+    private static DeltaDiscoveryRequest.Builder request(ResourceKind kind) {
         return DeltaDiscoveryRequest.newBuilder().setTypeUrl(kind.url());
     }
 
@@ -93,7 +93,7 @@ class AllServicesTest extends OneNode {
         assertThat(response.getTypeUrl()).isEqualTo(expected.url());
         acknowledge(response);
         if (expected == ResourceKind.CLUSTER) {
-            envoy.send(ask(ResourceKind.ENDPOINTS)
+            envoy.send(request(ResourceKind.ENDPOINTS)
                     .addAllResourceNamesSubscribe(endpoints(response))
                     .build());
         }
@@ -116,10 +116,10 @@ class AllServicesTest extends OneNode {
     private List<String> clustersAndRoutes() throws InterruptedException {
         List<String> clusters = new ArrayList<>(names(next(ResourceKind.CLUSTER)));
         next(ResourceKind.ENDPOINTS);
-        envoy.send(ask(ResourceKind.LISTENER).build());
+        envoy.send(request(ResourceKind.LISTENER).build());
         assertThat(names(next(ResourceKind.LISTENER))).containsExactly("outbound");
         envoy.send(
-                ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
+                request(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
         Resource routes = next(ResourceKind.ROUTES).getResources(0);
         assertThat(EnvoyRules.violations(routes.getResource())).isEmpty();
         return clusters;
@@ -127,9 +127,9 @@ class AllServicesTest extends OneNode {
 
     @Test
     void routesComeOnceTheProxyHasTheirClustersAndEndpoints() throws Exception {
-        envoy.send(ask(ResourceKind.LISTENER).build());
+        envoy.send(request(ResourceKind.LISTENER).build());
         envoy.send(
-                ask(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
+                request(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
 
         // Responses that are due at the same time come in the order of their resource types, not in that of the
         // requests.
@@ -224,7 +224,7 @@ class AllServicesTest extends OneNode {
     void aReconnectingProxyLearnsWhichClustersWereRemoved() throws Exception {
         envoy.disconnect();
         envoy = ScriptedClient.delta(node().channel());
-        envoy.send(ask(ResourceKind.CLUSTER)
+        envoy.send(request(ResourceKind.CLUSTER)
                 .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
                 .putInitialResourceVersions("front#gone", "1")
                 .build());

@@ -55,14 +55,14 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
     InMemoryControlPlane(long maxSubscriptions) {
         ServiceOutline outline = new ServiceOutline(this, this);
         registry = new XdsClientRegistry(outline, Runnable::run, maxSubscriptions);
-        HostResolver nobody = new HostResolver(
+        HostResolver resolver = new HostResolver(
                 name -> {
                     throw new UnknownHostException(name);
                 },
                 () -> nanos);
         context = new XdsContext(
                 "n1",
-                new XdsResourceCache(this, this, new HostAddresses(nobody, serviceKey -> {}), outline),
+                new XdsResourceCache(this, this, new HostAddresses(resolver, serviceKey -> {}), outline),
                 registry,
                 new ProxySecrets(null, Authorizer.open()),
                 new NackMetrics(),

@@ -81,18 +81,18 @@ class LargeTreesTest extends OneConfigNode {
 
     @Test
     void convertedJsonIsCachedUpToALimit() {
-        JsonCache forms = new JsonCache(10_000);
+        JsonCache cache = new JsonCache(10_000);
         ConfigEntry first = yaml("a: 1");
-        ByteString json = forms.with(first).getJson();
+        ByteString json = cache.with(first).getJson();
 
         assertThat(json.toStringUtf8()).isEqualTo("{\"a\":1}");
-        assertThat(forms.with(first.toBuilder().setVersion(7).build()).getJson())
+        assertThat(cache.with(first.toBuilder().setVersion(7).build()).getJson())
                 .isSameAs(json);
         for (int i = 0; i < 100; i++) {
-            forms.with(yaml("a: " + i + "x".repeat(1_000)));
+            cache.with(yaml("a: " + i + "x".repeat(1_000)));
         }
-        assertThat(forms.heldBytes()).isLessThanOrEqualTo(10_000);
-        assertThat(forms.with(first).getJson()).isNotSameAs(json).isEqualTo(json);
+        assertThat(cache.heldBytes()).isLessThanOrEqualTo(10_000);
+        assertThat(cache.with(first).getJson()).isNotSameAs(json).isEqualTo(json);
     }
 
     @Test

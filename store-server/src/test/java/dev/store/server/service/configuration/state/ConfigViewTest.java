@@ -22,12 +22,12 @@ class ConfigViewTest {
     private static final EntryName ONE = new EntryName("default", "g", "one");
     private static final EntryName TWO = new EntryName("default", "g", "two");
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notifications = new ArrayList<>();
     private final ConfigView view = new ConfigView(
             new ConfigView.Listener() {
                 @Override
                 public void changed(long revision, List<EntryState> states) {
-                    states.forEach(state -> told.add(revision + " " + state.name() + " "
+                    states.forEach(state -> notifications.add(revision + " " + state.name() + " "
                             + Objects.requireNonNull(state.newest())
                                     .entry()
                                     .getContent()
@@ -36,7 +36,7 @@ class ConfigViewTest {
 
                 @Override
                 public void reloaded(long revision) {
-                    told.add("reloaded " + revision);
+                    notifications.add("reloaded " + revision);
                 }
             },
             100);
@@ -94,7 +94,7 @@ class ConfigViewTest {
         assertThat(newest(TWO).entry().getSizeBytes()).isEqualTo(60);
         assertThat(newest(TWO).entry().getContent()).isEmpty();
         assertThat(view.heldBytes()).isEqualTo(60);
-        assertThat(told).last().asString().endsWith("y".repeat(60));
+        assertThat(notifications).last().asString().endsWith("y".repeat(60));
 
         publish(ONE, 2, "small", 3);
         publish(TWO, 2, "z".repeat(60), 4);
@@ -160,6 +160,6 @@ class ConfigViewTest {
         assertThat(view.entry(TWO)).isNull();
         assertThat(newest(ONE).entry().getContent().toStringUtf8()).isEqualTo("new");
         assertThat(view.heldBytes()).isEqualTo(3);
-        assertThat(told).last().isEqualTo("reloaded 9");
+        assertThat(notifications).last().isEqualTo("reloaded 9");
     }
 }

@@ -44,7 +44,7 @@ class ActiveChecksTest {
     private TestCluster cluster;
     private HttpServer http;
     private final AtomicInteger status = new AtomicInteger(200);
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requests = new AtomicInteger();
 
     @TempDir
     Path directory;
@@ -54,7 +54,7 @@ class ActiveChecksTest {
         cluster = TestCluster.start(directory, 3, Map.of("checks.enabled", "true", "checks.allowed", "127.0.0.0/8"));
         http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         http.createContext("/health", exchange -> {
-            asked.incrementAndGet();
+            requests.incrementAndGet();
             byte[] body = "all well".getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Location", "http://127.0.0.1:1/");
             exchange.sendResponseHeaders(status.get(), body.length);

@@ -47,7 +47,7 @@ class CheckProberTest {
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
-    private final CheckProber probes =
+    private final CheckProber prober =
             new CheckProber(List.of(new AddressRange(InetAddress.getLoopbackAddress(), 32)), loops, names);
 
     @TempDir
@@ -62,7 +62,7 @@ class CheckProberTest {
     private CheckProber.Result probe(int port, Check.Builder check) {
         Instance instance = Instance.newBuilder().setAddress("127.0.0.1").build();
         CheckId id = new CheckId("default", InstanceKey.of(instance), "c");
-        return probes.probe(new ActiveCheck(
+        return prober.probe(new ActiveCheck(
                         id,
                         instance,
                         check.setPortNumber(port).setTimeoutMs(60_000).build(),

@@ -96,19 +96,19 @@ class DiscoveryRulesTest {
     void outputChangesAreThrottled() {
         long[] now = {0};
         List<String> written = new ArrayList<>();
-        CheckOutputThrottle rate = new CheckOutputThrottle(() -> now[0]);
+        CheckOutputThrottle throttle = new CheckOutputThrottle(() -> now[0]);
         CheckId check = new CheckId("default", new InstanceKey("s", "n", "1"), "c");
 
-        assertThat(rate.mayWrite(check)).isTrue();
+        assertThat(throttle.mayWrite(check)).isTrue();
         now[0] = TimeUnit.SECONDS.toNanos(29);
-        assertThat(rate.mayWrite(check)).isFalse();
-        rate.defer(check, () -> written.add("older"));
-        rate.defer(check, () -> written.add("newest"));
-        assertThat(rate.due()).isEmpty();
+        assertThat(throttle.mayWrite(check)).isFalse();
+        throttle.defer(check, () -> written.add("older"));
+        throttle.defer(check, () -> written.add("newest"));
+        assertThat(throttle.due()).isEmpty();
         now[0] = TimeUnit.SECONDS.toNanos(30);
-        rate.due().forEach(Runnable::run);
+        throttle.due().forEach(Runnable::run);
         assertThat(written).containsExactly("newest");
-        assertThat(rate.mayWrite(check)).isTrue();
+        assertThat(throttle.mayWrite(check)).isTrue();
     }
 
     @Test

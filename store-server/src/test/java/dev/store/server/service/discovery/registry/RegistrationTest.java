@@ -201,9 +201,9 @@ class RegistrationTest {
                     .handle((response, failure) -> failure == null)
                     .join());
             door.hang(true);
-            CompletableFuture<?> asked =
+            CompletableFuture<?> pending =
                     far.services().register(registration(service).persistent());
-            asked.cancel(true);
+            pending.cancel(true);
             // Calls fail in order, so the registration has timed out by the time this one fails.
             assertThat(far.services().deregister(service, "h", "1")).failsWithin(Duration.ofSeconds(10));
 

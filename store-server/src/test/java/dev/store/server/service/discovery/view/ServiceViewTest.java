@@ -179,12 +179,12 @@ class ServiceViewTest {
 
     @Test
     void otherModulesSeeChangesAndServingInstances() {
-        ServiceDirectory known = new SharedServices(view);
-        List<String> told = new ArrayList<>();
-        known.addListener(new ServiceDirectory.ChangeListener() {
+        ServiceDirectory directory = new ServiceViewDirectory(view);
+        List<String> notifications = new ArrayList<>();
+        directory.addListener(new ServiceDirectory.ChangeListener() {
             @Override
             public void changed(String namespace, Set<String> services) {
-                services.forEach(service -> told.add(namespace + "/" + service));
+                services.forEach(service -> notifications.add(namespace + "/" + service));
             }
 
             @Override
@@ -194,15 +194,15 @@ class ServiceViewTest {
         apply("a", stored(instance("a"), 1), 1);
         apply("b", stored(instance("b").setDraining(true), 2), 2);
 
-        ResolvedService web = Objects.requireNonNull(known.service("default", "web"));
-        assertThat(told).containsExactly("default/web", "default/web");
-        assertThat(known.names("default")).containsExactly("web");
+        ResolvedService web = Objects.requireNonNull(directory.service("default", "web"));
+        assertThat(notifications).containsExactly("default/web", "default/web");
+        assertThat(directory.names("default")).containsExactly("web");
         assertThat(web.revision()).isEqualTo(2);
         assertThat(web.instances()).hasSize(2);
         assertThat(web.serving())
                 .extracting(state -> state.getInstance().getNode())
                 .containsExactly("a");
-        assertThat(known.service("default", "web")).isSameAs(web);
-        assertThat(known.service("default", "other")).isNull();
+        assertThat(directory.service("default", "web")).isSameAs(web);
+        assertThat(directory.service("default", "other")).isNull();
     }
 }

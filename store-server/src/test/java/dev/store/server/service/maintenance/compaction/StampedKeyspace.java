@@ -70,7 +70,7 @@ final class StampedKeyspace implements AutoCloseable {
     }
 
     private static StoredKeyspace open(Path directory) {
-        AppliedListener nobody = new AppliedListener() {
+        AppliedListener noOpListener = new AppliedListener() {
             @Override
             public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {}
 
@@ -81,7 +81,7 @@ final class StampedKeyspace implements AutoCloseable {
                 RocksStore.open(directory, StorageOptions.DEFAULT, problem -> {
                     throw new AssertionError(problem);
                 }),
-                new StoredKeyspace.Observers(nobody, LeaseObserver.NONE, Runnable::run, failure -> {
+                new StoredKeyspace.Observers(noOpListener, LeaseObserver.NONE, Runnable::run, failure -> {
                     throw new AssertionError(failure);
                 }));
     }

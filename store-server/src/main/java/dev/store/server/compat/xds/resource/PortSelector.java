@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the port of an instance that a client calls. */
-final class CalledPort {
+final class PortSelector {
     /** Stands for the gRPC port of each instance. No port can have this name. */
     static final String GRPC = "+grpc";
 
     private static final Set<String> HTTP2 = Set.of("grpc", "grpcs", "http2", "h2", "h2c");
     private static final Set<String> HTTP1 = Set.of("http", "https");
 
-    private CalledPort() {}
+    private PortSelector() {}
 
     /**
      * The port with this name. Without a name, the first port that fits best; gRPC clients prefer a gRPC port.

@@ -5,18 +5,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Interns parsed resource names, because many clients subscribe to the same services. */
-final class SharedNames {
+final class ResourceNameInterner {
     /** At this size the cache is cleared and refilled on demand, because most names are then not shared. */
     private static final int MAX_ENTRIES = 10_000;
 
-    private record Written(String text, String namespace) {}
+    private record Key(String text, String namespace) {}
 
-    private final Map<Written, ResourceName> known = new ConcurrentHashMap<>();
+    private final Map<Key, ResourceName> known = new ConcurrentHashMap<>();
 
     /** Parses a name; null if it is invalid. */
     @Nullable
     ResourceName parse(String written, String ownNamespace) {
-        Written key = new Written(written, ownNamespace);
+        Key key = new Key(written, ownNamespace);
         ResourceName before = known.get(key);
         if (before != null) {
             return before;

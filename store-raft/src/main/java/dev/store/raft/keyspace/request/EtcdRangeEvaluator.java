@@ -10,8 +10,8 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.mvcc.RecordSource;
 
 /** Evaluates a range in a write under {@link TxnRules#ETCD}. Only the request's own limit may shorten the result. */
-public final class WholeRange {
-    private WholeRange() {}
+public final class EtcdRangeEvaluator {
+    private EtcdRangeEvaluator() {}
 
     public static RangeResult evaluate(RecordSource records, Scope scope, Range range, long revision) {
         KeyRange keys = Requests.range(scope, range.getKeys());

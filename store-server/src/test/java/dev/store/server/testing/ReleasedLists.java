@@ -13,10 +13,10 @@ import java.util.TreeSet;
  * The lists in {@code src/test/resources/released}, which have one line for each item that a released commit offered.
  * With {@code -Dreleased.record}, the items of this build are added to a list. Do that once, when a commit is released.
  */
-public final class Released {
+public final class ReleasedLists {
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "released");
 
-    private Released() {}
+    private ReleasedLists() {}
 
     /** Returns the lines of a list that this build no longer offers. */
     public static List<String> missing(String file, Collection<String> now) {

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests a service watch whose client does not read. */
-class UnreadServiceWatchTest {
+class SlowServiceWatcherTest {
     private final ServiceView view = new ServiceView(new ServiceDirectory.ChangeListener() {
         @Override
         public void changed(String namespace, Set<String> services) {

@@ -12,11 +12,11 @@ import dev.store.server.service.configuration.request.EntryName;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores the retention policy of an entry or group. The next publication of each entry applies it. */
-public final class Retentions {
-    private final ConfigContext parts;
+public final class RetentionChanges {
+    private final ConfigContext context;
 
-    public Retentions(ConfigContext parts) {
-        this.parts = parts;
+    public RetentionChanges(ConfigContext context) {
+        this.context = context;
     }
 
     public CompletableFuture<ConfigSetRetentionResponse> set(Caller caller, ConfigSetRetentionRequest request) {
@@ -33,7 +33,7 @@ public final class Retentions {
         } else {
             command.delete(target.key(RecordKind.CONFIG_POLICY));
         }
-        var stored = parts.txnRunner().run(caller, new OptimisticTxnRunner.Change<ConfigSetRetentionResponse>() {
+        var stored = context.txnRunner().run(caller, new OptimisticTxnRunner.Change<ConfigSetRetentionResponse>() {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigSetRetentionResponse>> plan(long revision) {
                 return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(command));
@@ -42,13 +42,13 @@ public final class Retentions {
             @Override
             public ConfigSetRetentionResponse response(CommandResult result) {
                 return ConfigSetRetentionResponse.newBuilder()
-                        .setHeader(parts.headers().at(result.getRevision()))
+                        .setHeader(context.headers().at(result.getRevision()))
                         .build();
             }
         });
         // A publication reads the retention from the view without a transaction condition, so wait until the view has
         // it.
         return stored.thenCompose(response ->
-                parts.txnRunner().awaitViews(response.getHeader().getRevision()).thenApply(shown -> response));
+                context.txnRunner().awaitViews(response.getHeader().getRevision()).thenApply(shown -> response));
     }
 }

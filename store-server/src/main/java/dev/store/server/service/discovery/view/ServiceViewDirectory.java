@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes the service view to other modules. */
-public record SharedServices(ServiceView view) implements ServiceDirectory {
+public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory {
     @Override
     public @Nullable ResolvedService service(String namespace, String name) {
         ServiceSnapshot service = name.equals(Instances.NODES) ? null : view.service(namespace, name);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The listener, clusters, rate limits and route table of one proxy. Used only by the stream's pump. */
-public final class Outbound {
+public final class OutboundResources {
     /**
      * The retained part of an {@link OutboundPlan}, whose routes would take much memory for each proxy.
      *
@@ -42,7 +42,7 @@ public final class Outbound {
     private String reason = "";
     private long rejectedAtMs;
 
-    public Outbound(
+    public OutboundResources(
             SidecarScope scope,
             XdsResourceCache resources,
             CanaryCandidate client,

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * The main class of {@code bin/jepsen models}, which runs consecutive seeds. It saves the next seed of each model, so
  * that a later run can continue there.
  */
-final class Play {
+final class ModelRunner {
     private static final int FRAMES = 12;
     private static final int NO_SERVER = 3;
 
@@ -25,7 +25,7 @@ final class Play {
     private final long seconds;
     private boolean broken;
 
-    private Play(Path directory, long first, long seconds) {
+    private ModelRunner(Path directory, long first, long seconds) {
         this.directory = directory;
         this.first = first;
         this.seconds = seconds;
@@ -38,7 +38,7 @@ final class Play {
      */
     public static void main(String[] args) throws IOException {
         Pattern only = Pattern.compile(args[0]);
-        Play play = new Play(Path.of(args[3]), Long.parseLong(args[1]), Long.parseLong(args[2]));
+        ModelRunner play = new ModelRunner(Path.of(args[3]), Long.parseLong(args[1]), Long.parseLong(args[2]));
         List<ModelKind> modules = List.of(ModelKind.values()).stream()
                 .filter(kind -> only.matcher(name(kind)).matches())
                 .toList();
@@ -59,9 +59,9 @@ final class Play {
                 : Files.exists(next) ? Long.parseLong(Files.readString(next).strip()) : 1;
         long seed = begin;
         long end = System.nanoTime() + seconds * 1_000_000_000L;
-        try (ModelEnvironment world = world(kind)) {
+        try (ModelEnvironment environment = environment(kind)) {
             do {
-                playOnce(kind, world, seed);
+                playOnce(kind, environment, seed);
                 seed++;
                 Files.writeString(next, seed + "\n");
             } while (System.nanoTime() - end < 0);
@@ -75,9 +75,9 @@ final class Play {
         }
     }
 
-    private static void playOnce(ModelKind kind, ModelEnvironment world, long seed) throws Exception {
+    private static void playOnce(ModelKind kind, ModelEnvironment environment, long seed) throws Exception {
         try {
-            kind.model().play(world, seed);
+            kind.model().play(environment, seed);
         } catch (CompletionException e) {
             ErrorCode code = GrpcErrors.fromGrpc(e).code();
             if (!code.retryable() && code != ErrorCode.DEADLINE_EXCEEDED) {
@@ -87,7 +87,7 @@ final class Play {
         }
     }
 
-    private ModelEnvironment world(ModelKind kind) {
+    private ModelEnvironment environment(ModelKind kind) {
         try {
             return new ModelEnvironment(Files.createTempDirectory(directory, name(kind)), true);
         } catch (IOException | RuntimeException | Error e) {

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading a large revision from the history in parts. */
-class HistoryPartsTest {
+class HistoryPagingTest {
     private static final int KEYS = 3_000;
     private static final int PART = 20_000;
 

@@ -24,11 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parsing and validation of traffic policies. */
-class PolicyRuleTest {
-    private static final PolicyParser RULE = new PolicyParser(ConfigModule.trees());
+class PolicyParserTest {
+    private static final PolicyParser PARSER = new PolicyParser(ConfigModule.trees());
 
     private static TrafficPolicy read(String yaml) {
-        return RULE.read("payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml));
+        return PARSER.read("payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml));
     }
 
     @ParameterizedTest

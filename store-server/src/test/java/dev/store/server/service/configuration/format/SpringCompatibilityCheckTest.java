@@ -25,10 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a schema never silently accepts a value that a Spring application reads differently. */
-class SpringReadingTest extends OneConfigNode {
+class SpringCompatibilityCheckTest extends OneConfigNode {
     private static Optional<String> difference(ConfigType type, String text) {
         ByteString content = ByteString.copyFromUtf8(text);
-        return SpringReading.difference(type, content, Objects.requireNonNull(ContentParser.treeIfAny(type, content)));
+        return SpringCompatibilityCheck.difference(type, content, Objects.requireNonNull(ContentParser.treeIfAny(type, content)));
     }
 
     @ParameterizedTest

@@ -26,13 +26,13 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  * Finds content that a Spring application reads differently from a schema. Schemas see YAML 1.2 and {@link java.util.Properties},
  * while Spring Boot uses YAML 1.1 and its own properties parser.
  */
-public final class SpringReading {
+public final class SpringCompatibilityCheck {
     /** Entries of this group are known to be for Spring, so a difference is an error there and a warning elsewhere. */
     public static final String GROUP = "spring";
 
     private static final LoadSettings SETTINGS = LoadSettings.builder().build();
 
-    private SpringReading() {}
+    private SpringCompatibilityCheck() {}
 
     /** Describes the first difference in well-formed content, given the tree that a schema sees. */
     public static Optional<String> difference(ConfigType type, ByteString content, JsonNode tree) {

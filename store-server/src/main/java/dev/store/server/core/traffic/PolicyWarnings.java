@@ -8,12 +8,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Warnings about a valid policy that may not do what its author expects. {@code apply} and {@code explain} print them. */
-public final class PolicyNotes {
+public final class PolicyWarnings {
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9._~-]*");
     private static final Pattern CHANGED_BY_PROXY = Pattern.compile(
             "x-request-id|x-envoy-.*|connection|keep-alive|proxy-connection|te|transfer-encoding|upgrade");
 
-    private PolicyNotes() {}
+    private PolicyWarnings() {}
 
     /** The warnings about the matches of a policy. */
     public static List<String> of(TrafficPolicy policy) {

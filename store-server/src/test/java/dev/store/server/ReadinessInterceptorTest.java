@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which calls a node serves before it has any state. */
 @Timeout(120)
-class AdmissionTest {
+class ReadinessInterceptorTest {
     private static final GetRequest LOCAL = GetRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("k"))
             .setRead(ReadOptions.newBuilder().setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE))
@@ -86,12 +86,12 @@ class AdmissionTest {
     void aFoundingMemberWithoutStateListsTheMembers() {
         MemberAddress one = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
         MemberAddress two = new MemberAddress(2, "n2", "127.0.0.1:3", "127.0.0.1:4", false);
-        ReadinessInterceptor admission = new ReadinessInterceptor(() -> new ReplicaInfo(
+        ReadinessInterceptor interceptor = new ReadinessInterceptor(() -> new ReplicaInfo(
                 1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, -1, -1, false, List.of(one, two)));
         List<String> admitted = new ArrayList<>();
 
-        call(admission, ClusterGrpc.getMembersMethod(), admitted);
-        assertThatThrownBy(() -> call(admission, KVGrpc.getGetMethod(), admitted))
+        call(interceptor, ClusterGrpc.getMembersMethod(), admitted);
+        assertThatThrownBy(() -> call(interceptor, KVGrpc.getGetMethod(), admitted))
                 .hasMessageContaining("member \"n1\" has no state yet: no leader is known");
 
         assertThat(admitted).containsExactly("store.v1.Cluster/Members");
@@ -100,20 +100,20 @@ class AdmissionTest {
     @Test
     void aMemberWithStateAcceptsCallsWithoutALeader() {
         AtomicLong applied = new AtomicLong(-1);
-        ReadinessInterceptor admission = new ReadinessInterceptor(() -> new ReplicaInfo(
+        ReadinessInterceptor interceptor = new ReadinessInterceptor(() -> new ReplicaInfo(
                 1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, applied.get(), -1, false, List.of()));
         List<String> admitted = new ArrayList<>();
 
         applied.set(7);
-        call(admission, KVGrpc.getGetMethod(), admitted);
+        call(interceptor, KVGrpc.getGetMethod(), admitted);
 
         assertThat(admitted).containsExactly("store.v1.KV/Get");
     }
 
     private static <Q, A> void call(
-            ReadinessInterceptor admission, MethodDescriptor<Q, A> method, List<String> admitted) {
+            ReadinessInterceptor interceptor, MethodDescriptor<Q, A> method, List<String> admitted) {
         ServerCall<Q, A> call = new NoopServerCall<>(method);
-        var unused = admission.interceptCall(call, new Metadata(), (passed, headers) -> {
+        var unused = interceptor.interceptCall(call, new Metadata(), (passed, headers) -> {
             admitted.add(passed.getMethodDescriptor().getFullMethodName());
             return new ServerCall.Listener<>() {};
         });

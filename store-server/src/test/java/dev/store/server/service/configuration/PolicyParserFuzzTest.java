@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes traffic policies: each is either rejected with a reason or usable by all routers. */
-class PolicyRuleFuzzTest {
+class PolicyParserFuzzTest {
     private static final List<String> SAMPLES = List.of("""
             timeout: 500ms
             retry: {attempts: 3, on: [unavailable, 5xx], per-try-timeout: 0.1s}
@@ -37,10 +37,10 @@ class PolicyRuleFuzzTest {
 
     @Test
     void policiesAreRejectedWithAReasonOrUsableByAllRouters() {
-        PolicyParser rule = new PolicyParser(ConfigModule.trees());
+        PolicyParser parser = new PolicyParser(ConfigModule.trees());
         Fuzz.damage(SAMPLES, text -> {
             try {
-                TrafficPolicy policy = rule.readDraft(
+                TrafficPolicy policy = parser.readDraft(
                         "payments", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(text), note -> {});
                 assertThat(TrafficPolicy.parseFrom(policy.toByteString())).isEqualTo(policy);
                 assertThat(new RouteMatching(policy).steps(() -> "/aab")).hasSizeLessThanOrEqualTo(2);
