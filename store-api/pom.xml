@@ -180,6 +180,8 @@
           <parameter>
             <excludes>
               <exclude>dev.store.api.v1</exclude>
+              <!-- Implicitly public, but nested in a package-private interface, so no program could use it. -->
+              <exclude>dev.store.api.client.Proof$Taker</exclude>
             </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>

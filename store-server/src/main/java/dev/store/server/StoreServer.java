@@ -111,7 +111,7 @@ public final class StoreServer implements AutoCloseable {
         }
         grpc.addInternal(new PeerCallbackService(members.guard()))
                 .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
-        ServerContext context = context(authorizer, metrics(grpc));
+        ServerContext context = context(authorizer, statusReporter(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls);
         routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets());
         tracing = new NodeTracing(settings);
@@ -329,7 +329,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** Starts the memory accounting, and creates the status reporter. */
-    private NodeStatusReporter metrics(GrpcPort grpc) {
+    private NodeStatusReporter statusReporter(GrpcPort grpc) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.setOverallBudget(memory::isFull);
         threads.every(Duration.ofSeconds(1), "memory", memory::refresh);

@@ -55,7 +55,8 @@ final class BarChart {
                         svg);
     }
 
-    private String bar(Results.Line line, SystemUnderTest system, Metric metric, MedianRange spread, double most, int y) {
+    private String bar(
+            Results.Line line, SystemUnderTest system, Metric metric, MedianRange spread, double most, int y) {
         double room = WIDTH - LABELS - VALUE_WIDTH;
         double width = Math.max(1, room * spread.median() / most);
         String factor = system == results.setup().base()

@@ -29,7 +29,8 @@ final class SummaryTable {
         peers.forEach(system -> head.add(system.label()));
         peers.stream()
                 .skip(1)
-                .forEach(system -> head.add(system.label() + " / " + peers.get(0).label()));
+                .forEach(
+                        system -> head.add(system.label() + " / " + peers.get(0).label()));
         List<List<String>> cells = new ArrayList<>(List.of(head));
         rows.forEach((row, values) -> cells.add(cells(row, values)));
         return MarkdownTable.of(cells);
@@ -37,8 +38,9 @@ final class SummaryTable {
 
     private List<String> cells(String row, Map<SystemUnderTest, List<Double>> values) {
         List<String> cells = new ArrayList<>(List.of(row));
-        List<List<Double>> columns =
-                peers.stream().map(system -> values.getOrDefault(system, List.of())).toList();
+        List<List<Double>> columns = peers.stream()
+                .map(system -> values.getOrDefault(system, List.of()))
+                .toList();
         columns.forEach(
                 column -> cells.add(MedianRange.shorten(MedianRange.of(column).median())));
         List<Double> base = columns.get(0);

@@ -71,8 +71,6 @@ public record TlsConfig(Path caBundle) {
 
     /** Configures a Java client with these TLS settings. */
     static StoreClientBuilder apply(@Nullable TlsConfig tls, StoreClientBuilder builder) {
-        return tls == null
-                ? builder
-                : builder.authorities(tls.caBundle).serverName(SERVER_NAME);
+        return tls == null ? builder : builder.authorities(tls.caBundle).serverName(SERVER_NAME);
     }
 }

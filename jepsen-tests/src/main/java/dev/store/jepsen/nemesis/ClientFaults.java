@@ -125,8 +125,11 @@ final class ClientFaults {
         return Await.value(FaultContext.RECOVERY_TIMEOUT, "the remaining TTL of " + held, () -> {
             long requestedAt = System.nanoTime();
             try {
-                long ms =
-                        context.anyNode().client().lease(CALL).timeToLive(request).getRemainingMs();
+                long ms = context.anyNode()
+                        .client()
+                        .lease(CALL)
+                        .timeToLive(request)
+                        .getRemainingMs();
                 return Optional.of(new TimeLeft(requestedAt, Duration.ofMillis(ms)));
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {

@@ -70,7 +70,8 @@ enum OverlappingFault {
                     .filter(other -> !other.equals(node))
                     .toList();
             awaitEffect(
-                    () -> PartitionFaults.dropped(context), () -> PartitionFaults.separate(context, List.of(node), others));
+                    () -> PartitionFaults.dropped(context),
+                    () -> PartitionFaults.separate(context, List.of(node), others));
             return new Started(node.name() + " was isolated", PartitionFaults.network(context)::heal);
         }
     },

@@ -66,7 +66,10 @@ final class ClusterRun implements AutoCloseable {
         // Never compact beyond the revision up to which all timelines have been recorded.
         this.compactor = new Compactor(nodes, recorder, new Random(random.nextLong()), this::seen);
         this.progress = new ProgressPrinter(
-                type -> lanes.stream().mapToLong(workloadRun -> workloadRun.count(type)).sum(), out);
+                type -> lanes.stream()
+                        .mapToLong(workloadRun -> workloadRun.count(type))
+                        .sum(),
+                out);
     }
 
     /** The fault log. */

@@ -37,7 +37,8 @@ final class AbandonedRequests {
                         .flatMap(permit -> permit)
                         .ifPresent(HeldLock::close);
             case 2 -> meet(store, mine);
-            default -> awaitOrAbandon(store.services().register(instance()), mine).ifPresent(AbandonedRequests::deregister);
+            default ->
+                awaitOrAbandon(store.services().register(instance()), mine).ifPresent(AbandonedRequests::deregister);
         }
     }
 

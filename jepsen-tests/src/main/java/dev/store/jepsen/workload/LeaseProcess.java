@@ -194,7 +194,8 @@ public final class LeaseProcess {
         observer.ok(null, Map.of("node", node.name()));
     }
 
-    private record FirstResponseObserver(CompletableFuture<Long> reply) implements StreamObserver<LeaseKeepAliveResponse> {
+    private record FirstResponseObserver(CompletableFuture<Long> reply)
+            implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
             reply.complete(response.getResults(0).getTtlMs());

@@ -27,7 +27,8 @@ class HungLeaderIT {
      * With these long timeouts, a member that kept waiting for the hung leader instead of switching to the new one
      * would fail the test.
      */
-    private static final Map<String, String> LONG_TIMEOUTS = Map.of("peer.read-timeout", "5m", "peer.propose-timeout", "5m");
+    private static final Map<String, String> LONG_TIMEOUTS =
+            Map.of("peer.read-timeout", "5m", "peer.propose-timeout", "5m");
 
     @Test
     void livingOwnersKeepTheirLocksWhicheverMemberTheyTalkTo() {

@@ -47,8 +47,8 @@ public class SummaryTest {
                 "kill-one: n1 killed; cluster recovered after 900 ms",
                 "n2 had shut itself down: stopped with 70; replaced");
 
-        Summary summary =
-                Summary.of(List.of(record("set", "corruption", RunRecord.VALID, statistics(1, 1, "flip-bytes"), log)), 0);
+        Summary summary = Summary.of(
+                List.of(record("set", "corruption", RunRecord.VALID, statistics(1, 1, "flip-bytes"), log)), 0);
 
         assertThat(summary.recoveries())
                 .isEqualTo(Map.of(
@@ -64,7 +64,8 @@ public class SummaryTest {
                 new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
 
         SummaryFiles.write(
-                Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, statistics, List.of())), 0), directory);
+                Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, statistics, List.of())), 0),
+                directory);
 
         assertThat(Files.readString(directory.resolve("summary.md")))
                 .contains("| `kill-leader` | 1 | 1.50 | 1.50 | 1.50 | 0 |")
@@ -75,12 +76,14 @@ public class SummaryTest {
     /** Returns run statistics with the given numbers of successful operations and effective faults. */
     public static RunStatistics statistics(long ok, int effectiveFaults, String fault) {
         RunStatistics.InjectedFault strike = new RunStatistics.InjectedFault(fault, 1, 2, 0.5, true);
-        return new RunStatistics(ok, 1, 0, List.of(), java.util.Collections.nCopies(effectiveFaults, strike), List.of());
+        return new RunStatistics(
+                ok, 1, 0, List.of(), java.util.Collections.nCopies(effectiveFaults, strike), List.of());
     }
 
     /** Returns the record of a run. */
     public static RunRecord record(
             String workload, String fault, String status, RunStatistics statistics, List<String> faults) {
-        return new RunRecord(workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, statistics);
+        return new RunRecord(
+                workload, fault, "--seed 7", "b1", status, 1, 0, 9, Map.of(), List.of(), faults, statistics);
     }
 }

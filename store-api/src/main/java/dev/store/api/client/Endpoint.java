@@ -102,7 +102,9 @@ final class Endpoint {
     /** Whether the member may be unreachable only because this process is still starting up. */
     boolean needsMoreTime() {
         ManagedChannel open = channel;
-        return open != null && channelFactory.coldStart().isActive() && open.getState(false) == ConnectivityState.CONNECTING;
+        return open != null
+                && channelFactory.coldStart().isActive()
+                && open.getState(false) == ConnectivityState.CONNECTING;
     }
 
     private void penalize() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.files.PrivateFiles;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotHead;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -81,7 +81,7 @@ final class SnapshotDownload {
                 MaintenanceGrpc.getSnapshotMethod(),
                 CallOptions.DEFAULT,
                 SnapshotRequest.newBuilder().setOnlyCurrent(!mayBeBehind).build());
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         @Nullable SnapshotHead head = null;
         ByteString expectedSha256 = ByteString.EMPTY;
         long bytes = 0;
@@ -124,13 +124,5 @@ final class SnapshotDownload {
             text.append(Character.forDigit((b >> 4) & 0xf, 16)).append(Character.forDigit(b & 0xf, 16));
         }
         return text.toString();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -187,7 +187,9 @@ final class WatchStreams {
             context.execute(() -> left.forEach(this::attach));
             return;
         }
-        clientContext.timer().after(BACKOFF.pauseNanos(failures), () -> context.execute(() -> left.forEach(this::attach)));
+        clientContext
+                .timer()
+                .after(BACKOFF.pauseNanos(failures), () -> context.execute(() -> left.forEach(this::attach)));
     }
 
     /**

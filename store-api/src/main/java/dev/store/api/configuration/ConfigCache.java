@@ -2,6 +2,7 @@ package dev.store.api.configuration;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.files.PrivateFiles;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSubscription;
 import java.io.IOException;
@@ -16,8 +17,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -221,10 +220,6 @@ final class ConfigCache {
     }
 
     private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Sha256.newDigest().digest(bytes);
     }
 }

@@ -47,7 +47,12 @@ final class LockAcquisition {
                 .setLeaseId(lease.id())
                 .build();
         QueueEntryRef entry = new QueueEntryRef(
-                queueEntries, shared, lease, request.getName(), owner, token -> GrantedLock.unlock(calls, complete, token));
+                queueEntries,
+                shared,
+                lease,
+                request.getName(),
+                owner,
+                token -> GrantedLock.unlock(calls, complete, token));
         LongPollCall<LockRequest, LockResponse> call =
                 new LongPollCall<>(calls, LocksGrpc.getLockMethod(), request.getWaitMs(), waitMs -> complete.toBuilder()
                         .setWaitMs(waitMs)

@@ -127,7 +127,8 @@ class TlsTest {
 
     @Test
     void tlsToAPlaintextMemberGivesAClearError() throws Exception {
-        try (FakeMember member = FakeMember.secured(new FakeStore(), InsecureServerCredentials.create(), authenticator)) {
+        try (FakeMember member =
+                FakeMember.secured(new FakeStore(), InsecureServerCredentials.create(), authenticator)) {
             assertThat(failure(to(member).authorities(certificates.ca))).hasMessageContaining("does not speak TLS");
         }
     }

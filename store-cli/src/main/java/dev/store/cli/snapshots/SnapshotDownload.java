@@ -1,5 +1,6 @@
 package dev.store.cli.snapshots;
 
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -8,7 +9,6 @@ import dev.store.cli.print.Text;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Receives the chunks of a snapshot, verifies their checksum and shows progress. */
@@ -30,11 +30,8 @@ final class SnapshotDownload implements Closeable {
     SnapshotDownload(SnapshotTarget target, Context context) {
         this.target = target;
         this.context = context;
-        try {
-            this.digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+
+        this.digest = Sha256.newDigest();
     }
 
     void add(SnapshotChunk chunk) throws IOException {

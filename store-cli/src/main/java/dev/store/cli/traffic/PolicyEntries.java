@@ -25,7 +25,8 @@ final class PolicyEntries {
     }
 
     /** Makes a configuration call, and rewords a not-found error in terms of the service instead of the entry. */
-    static <Q extends MessageLite, R extends MessageLite> R call(BlockingClient client, Method<Q, R> method, Q request) {
+    static <Q extends MessageLite, R extends MessageLite> R call(
+            BlockingClient client, Method<Q, R> method, Q request) {
         try {
             return client.unary(method, request);
         } catch (StoreException e) {

@@ -191,7 +191,8 @@ class AccessCommandsTest {
             assertThat(yes.out()).isEqualTo("yes, by role shop: read, write keys shop/* in default\n");
             assertThat(no.exitCode()).isEqualTo(ExitCode.NO);
             assertThat(no.out()).isEqualTo("{\"allowed\":false,\"reason\":\"bob has no role\",\"deciding\":[]}\n");
-            CheckAccessRequest checkRequest = (CheckAccessRequest) member.requests().get(0);
+            CheckAccessRequest checkRequest =
+                    (CheckAccessRequest) member.requests().get(0);
             assertThat(checkRequest.getAction()).isEqualTo(AccessAction.ACCESS_ACTION_WRITE);
             assertThat(checkRequest.getNames().getKey().toStringUtf8()).isEqualTo("shop/cart");
             assertThat(((CheckAccessRequest) member.requests().get(1)).hasNames())

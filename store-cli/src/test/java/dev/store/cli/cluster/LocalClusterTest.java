@@ -148,7 +148,8 @@ class LocalClusterTest {
         ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
         layout.write();
         NodeProcess process = new NodeProcess(
-                layout.node(1), List.of(script("exec tail -f -- /dev/null \"$@\"").toString()));
+                layout.node(1),
+                List.of(script("exec tail -f -- /dev/null \"$@\"").toString()));
 
         ProcessHandle started = process.start();
 

@@ -1,9 +1,8 @@
 package dev.store.raft.consensus;
 
+import dev.store.api.internal.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 
 /**
@@ -21,12 +20,8 @@ final class MemberIds {
     }
 
     private static long hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            long id = ByteBuffer.wrap(digest).getLong();
-            return id == 0 ? 1 : id;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] digest = Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
+        long id = ByteBuffer.wrap(digest).getLong();
+        return id == 0 ? 1 : id;
     }
 }

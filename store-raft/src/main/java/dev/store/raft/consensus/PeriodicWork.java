@@ -69,7 +69,8 @@ final class PeriodicWork {
                 dependencies.caughtUpMembers().check();
             }
             dependencies.proposer().expire();
-            if (dependencies.status().updateReadiness() && !dependencies.leases().isDueWithin(IDLE_PERIOD)) {
+            if (dependencies.status().updateReadiness()
+                    && !dependencies.leases().isDueWithin(IDLE_PERIOD)) {
                 return IDLE_PERIOD.toMillis();
             }
         } catch (RuntimeException | Error e) {

@@ -120,8 +120,9 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = new EmptyStart(options, dependencies.members(), dependencies.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
-        LiveDirectories live = new LiveDirectories(options.dataDirectory(), directory -> dependencies.keyspaces()
-                .open(directory, watches.listener(), dependencies.leases()));
+        LiveDirectories live = new LiveDirectories(
+                options.dataDirectory(),
+                directory -> dependencies.keyspaces().open(directory, watches.listener(), dependencies.leases()));
         this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
         this.raft = new RaftPort(options, raftDirectory, appenders, machine, dependencies.members());
@@ -130,8 +131,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.readIndex = new ReadIndex(
                 raft.id(), this::lead, voters::currentTerm, this::commitNoOp, timer, replies, electionMax);
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
-        this.restored = new RestoredCluster(
-                options, dependencies.clock(), () -> holder.with(Keyspace::incarnation).clusterId());
+        this.restored = new RestoredCluster(options, dependencies.clock(), () -> holder.with(Keyspace::incarnation)
+                .clusterId());
         this.levels = new FeatureLevelNegotiator(leadership, holder, raft);
         this.proposer = newProposer(name);
         this.membership = new Membership(
@@ -153,7 +154,13 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.failureDetector = new LeaderFailureDetector(
                 observer, observer::refusesConnections, options.timings().electionMin());
         this.periodicWork = new PeriodicWork(new PeriodicWork.Dependencies(
-                leadership, this::stillLeads, dependencies.leases(), proposer, caughtUpMembers, status, failureDetector));
+                leadership,
+                this::stillLeads,
+                dependencies.leases(),
+                proposer,
+                caughtUpMembers,
+                status,
+                failureDetector));
     }
 
     private LocalMember newLocalMember(VoterStatus voters) {

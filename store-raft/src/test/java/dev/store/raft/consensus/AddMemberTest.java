@@ -195,7 +195,10 @@ class AddMemberTest {
             cluster.put(viaMember, "k", "x".repeat(3 << 20));
             long before = cluster.log(viaMember).getCommittedIndex();
             cluster.put(viaMember, "k", "y".repeat(3 << 20));
-            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(gone).build());
+            change(
+                    cluster,
+                    viaMember,
+                    MembershipChange.newBuilder().setRemove(gone).build());
             cluster.stop(gone);
             cluster.start(cluster.address("n4"), List.of());
             cluster.partition().starve("n4", before);

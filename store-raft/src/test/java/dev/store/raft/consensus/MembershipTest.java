@@ -38,7 +38,10 @@ class MembershipTest {
             cluster.stop(lost);
             Directories.delete(directory.resolve(lost));
 
-            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(lost).build());
+            change(
+                    cluster,
+                    viaMember,
+                    MembershipChange.newBuilder().setRemove(lost).build());
             cluster.start(cluster.address(lost), List.of());
             change(cluster, viaMember, add(cluster.address(lost)));
             assertThat(cluster.replica(lost).info().role()).isEqualTo(MemberRole.MEMBER_ROLE_LEARNER);
@@ -153,10 +156,14 @@ class MembershipTest {
             String viaMember = cluster.leader();
             cluster.put(viaMember, "k", "v");
 
-            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(gone).build());
+            change(
+                    cluster,
+                    viaMember,
+                    MembershipChange.newBuilder().setRemove(gone).build());
 
             Cluster.await(
-                    gone + " to stop", () -> !cluster.node(gone).dependencies().fatal.isEmpty());
+                    gone + " to stop",
+                    () -> !cluster.node(gone).dependencies().fatal.isEmpty());
             assertThat(cluster.node(gone).dependencies().fatal.get(0)).contains("was removed from the cluster");
             assertThat(cluster.replica(viaMember).info().members()).hasSize(2);
             cluster.put(viaMember, "k", "w");
@@ -169,7 +176,10 @@ class MembershipTest {
             String gone = cluster.leader();
             String viaMember = cluster.follower();
 
-            change(cluster, viaMember, MembershipChange.newBuilder().setRemove(gone).build());
+            change(
+                    cluster,
+                    viaMember,
+                    MembershipChange.newBuilder().setRemove(gone).build());
 
             assertThat(cluster.leader()).isNotEqualTo(gone);
             cluster.put(viaMember, "k", "w");

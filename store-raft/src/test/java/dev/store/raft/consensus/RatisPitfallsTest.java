@@ -125,7 +125,8 @@ class RatisPitfallsTest {
             cluster.putWithRetries(leader, "k", "w");
 
             Cluster.await(
-                    sick + " to stop", () -> !cluster.node(sick).dependencies().fatal.isEmpty());
+                    sick + " to stop",
+                    () -> !cluster.node(sick).dependencies().fatal.isEmpty());
             assertThat(cluster.node(sick).dependencies().fatal.get(0)).contains("cannot apply a log entry");
             cluster.putWithRetries(leader, "k", "x");
             assertThat(cluster.node(leader).dependencies().fatal).isEmpty();
@@ -148,7 +149,8 @@ class RatisPitfallsTest {
             }
 
             Cluster.await(
-                    sick + " to stop", () -> !cluster.node(sick).dependencies().fatal.isEmpty());
+                    sick + " to stop",
+                    () -> !cluster.node(sick).dependencies().fatal.isEmpty());
             assertThat(cluster.node(leader).dependencies().fatal).isEmpty();
         }
     }
@@ -165,8 +167,10 @@ class RatisPitfallsTest {
             cluster.put(leader, "k", "w");
 
             Cluster.await(
-                    odd + " to stop", () -> !cluster.node(odd).dependencies().fatal.isEmpty());
-            assertThat(cluster.node(odd).dependencies().fatal.get(0)).contains("differs from the others'", "2 of 3 voters");
+                    odd + " to stop",
+                    () -> !cluster.node(odd).dependencies().fatal.isEmpty());
+            assertThat(cluster.node(odd).dependencies().fatal.get(0))
+                    .contains("differs from the others'", "2 of 3 voters");
             assertThat(cluster.node(leader).dependencies().fatal).isEmpty();
             cluster.stop(odd);
             assertThatThrownBy(() -> cluster.restart(odd))

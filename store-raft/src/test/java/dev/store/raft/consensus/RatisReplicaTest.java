@@ -90,7 +90,9 @@ class RatisReplicaTest {
                     .isLessThan(500);
             String follower = cluster.follower();
             assertThat(cluster.read(follower, "k1999")).isEqualTo("v1999");
-            assertThat(cluster.node(follower).dependencies().revisions).hasSize(2_000).isSorted();
+            assertThat(cluster.node(follower).dependencies().revisions)
+                    .hasSize(2_000)
+                    .isSorted();
         }
     }
 
@@ -307,7 +309,8 @@ class RatisReplicaTest {
                             .getTtlMs())
                     .isEqualTo(10_000);
 
-            assertThat(cluster.node(leader).dependencies().leases.calls).containsSubsequence("lead", "begin", "complete");
+            assertThat(cluster.node(leader).dependencies().leases.calls)
+                    .containsSubsequence("lead", "begin", "complete");
             String next = cluster.transferLeadership(leader, "");
             Cluster.await(
                     "the old leader to follow",

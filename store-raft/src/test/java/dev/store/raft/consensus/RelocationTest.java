@@ -102,8 +102,8 @@ class RelocationTest {
                     .build();
 
             for (String viaMember : List.of("n1", "n2")) {
-                assertThatThrownBy(() ->
-                                Cluster.get(cluster.replica(viaMember).localCalls().changeMembership(elsewhere)))
+                assertThatThrownBy(() -> Cluster.get(
+                                cluster.replica(viaMember).localCalls().changeMembership(elsewhere)))
                         .isInstanceOf(StoreException.class)
                         .hasMessageContaining("member \"n1\" of this cluster is already running at client-of-n1:1");
             }

@@ -112,7 +112,8 @@ final class SimLeaseOwner {
         beatLater();
     }
 
-    private void proved(SimMember member, LeaseKeeper keeper, LeaseKeeper.Renewal renewal, long term, long requestedNanos) {
+    private void proved(
+            SimMember member, LeaseKeeper keeper, LeaseKeeper.Renewal renewal, long term, long requestedNanos) {
         boolean leads = cluster.leads(member, term) || cluster.bug == SimBug.KEEPALIVE_WITHOUT_PROOF;
         if (!leads) {
             if (time.chance(0.5)) {

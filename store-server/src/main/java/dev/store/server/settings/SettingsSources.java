@@ -78,8 +78,7 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
             if (name != null) {
                 given.put(name, new RawValue(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
             } else if (prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text)) {
-                errors.add(
-                        variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));
+                errors.add(variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));
             }
         });
         return given;

@@ -120,7 +120,8 @@ final class LocksModel implements Model {
             }));
         }
         all.add(Model.inBackground(() -> closeWhileWaiting(environment, name, new Random(seed))));
-        environment.injectFaultsUntil(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)), new Random(seed));
+        environment.injectFaultsUntil(
+                CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)), new Random(seed));
         Model.expect(held.broken.isEmpty(), "%s", held.broken);
         awaitEmpty(environment, name);
         giveUpAtTheGrant(environment, "own" + seed + "-", new Random(seed));

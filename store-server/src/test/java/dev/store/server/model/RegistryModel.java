@@ -184,7 +184,8 @@ final class RegistryModel implements Model {
     }
 
     private static List<ServiceInstance> all(ModelEnvironment environment, String service) {
-        return environment.steady()
+        return environment
+                .steady()
                 .services()
                 .resolve(ServiceQuery.of(service).every().linearizable())
                 .join()
@@ -203,7 +204,8 @@ final class RegistryModel implements Model {
         while (!done.isDone()) {
             Model.pause(random, 40);
             environment.perhapsRestart(random, 200);
-            environment.steady()
+            environment
+                    .steady()
                     .services()
                     .deregister(service, "h", "" + random.nextInt(APPLICATIONS))
                     .join();

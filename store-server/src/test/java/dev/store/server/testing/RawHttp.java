@@ -37,8 +37,8 @@ public final class RawHttp {
                     ? ""
                     : "Authorization: Bearer " + TestAccessControl.secret(caller) + "\r\n";
             OutputStream out = socket.getOutputStream();
-            out.write((verb + " " + path + " HTTP/1.1\r\nHost: store\r\n" + authorization + "Content-Length: " + content.length
-                            + "\r\nConnection: close\r\n\r\n")
+            out.write((verb + " " + path + " HTTP/1.1\r\nHost: store\r\n" + authorization + "Content-Length: "
+                            + content.length + "\r\nConnection: close\r\n\r\n")
                     .getBytes(StandardCharsets.UTF_8));
             out.write(content);
             out.flush();

@@ -263,7 +263,9 @@ class DnsDifferentialIT {
     /** Reverse names and the parents of dotted names come from an index that may be a second old. */
     private static void awaitIndex(String name, int type) {
         Await.until(
-                Await.TIMEOUT, name, () -> store.query(name, type, Transport.UDP).getRcode() == Rcode.NOERROR);
+                Await.TIMEOUT,
+                name,
+                () -> store.query(name, type, Transport.UDP).getRcode() == Rcode.NOERROR);
     }
 
     private void register(String node, String address, String serviceFields) {

@@ -101,7 +101,8 @@ final class QuorumLossDiagnosis {
         }
         return missing.isEmpty()
                 ? ""
-                : (queried.size() / 2 + 1) + " of " + queried.size() + " voters are needed; " + String.join("; ", missing);
+                : (queried.size() / 2 + 1) + " of " + queried.size() + " voters are needed; "
+                        + String.join("; ", missing);
     }
 
     /** The address at which the other members call this one. */
@@ -131,7 +132,8 @@ final class QuorumLossDiagnosis {
                 .copy()
                 .orTimeout(RESPONSE_MS, TimeUnit.MILLISECONDS)
                 .handle((followerStatus, failure) -> failure == null
-                        ? new VoterResponse(followerStatus.leader(), trouble(voter, followerStatus), followerStatus.lastIndex())
+                        ? new VoterResponse(
+                                followerStatus.leader(), trouble(voter, followerStatus), followerStatus.lastIndex())
                         : new VoterResponse(
                                 "",
                                 "does not respond at "

@@ -120,7 +120,8 @@ public final class Proposer implements AutoCloseable {
 
     /** Queues a command. */
     public CompletableFuture<CommandResult> propose(Command submitted) {
-        Command command = submitted.hasTrace() ? submitted.toBuilder().clearTrace().build() : submitted;
+        Command command =
+                submitted.hasTrace() ? submitted.toBuilder().clearTrace().build() : submitted;
         int bytes = command.getSerializedSize();
         if (bytes > MAX_COMMAND_BYTES) {
             return refused(

@@ -1,11 +1,11 @@
 package dev.store.raft.consensus.snapshot;
 
+import dev.store.api.internal.Sha256;
 import dev.store.raft.ReplicaException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -98,11 +98,7 @@ record SnapshotManifest(int format, String groupId, long term, long index, long 
     }
 
     static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Sha256.newDigest();
     }
 
     static String hex(byte[] digest) {

@@ -103,8 +103,8 @@ final class BatchApplier {
         this.leaseTimeMs = before.leaseTimeMs();
         this.revision = before.revision();
         this.compactRevision = before.compactRevision();
-        this.accessCheck =
-                new AccessCheck(leases, this::attachedKeys, records, access.attachCache(), wallTimeMs, stamp.featureLevel);
+        this.accessCheck = new AccessCheck(
+                leases, this::attachedKeys, records, access.attachCache(), wallTimeMs, stamp.featureLevel);
     }
 
     List<CommandResult> apply(List<Command> commands) {

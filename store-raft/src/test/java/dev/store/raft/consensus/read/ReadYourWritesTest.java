@@ -54,7 +54,8 @@ class ReadYourWritesTest {
 
     @Test
     void aLaggingMemberRespondsAnyway() {
-        assertThat(Cluster.get(readYourWrites.await(Cluster.put("k", "v"), AT_FIVE))).isEqualTo(AT_FIVE);
+        assertThat(Cluster.get(readYourWrites.await(Cluster.put("k", "v"), AT_FIVE)))
+                .isEqualTo(AT_FIVE);
     }
 
     @Test

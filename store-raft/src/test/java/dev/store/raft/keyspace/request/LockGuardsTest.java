@@ -212,7 +212,8 @@ class LockGuardsTest {
                 QueuePosition place = places.remove(random.nextInt(places.size()));
                 leave(keyspace, place.queue, place.token);
             }
-            assertThat(holders(keyspace, places.stream().map(QueuePosition::token).toList()))
+            assertThat(holders(
+                            keyspace, places.stream().map(QueuePosition::token).toList()))
                     .isEqualTo(served(places));
         }
     }

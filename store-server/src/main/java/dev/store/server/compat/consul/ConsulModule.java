@@ -35,7 +35,10 @@ public final class ConsulModule implements ServerModule {
                         "/v1/",
                         ConsulKeys.INTERFACE,
                         new ConsulService(
-                                new ConsulBackend(store, context, services), lockState, monitor, routes(monitor::examine))));
+                                new ConsulBackend(store, context, services),
+                                lockState,
+                                monitor,
+                                routes(monitor::examine))));
     }
 
     /**

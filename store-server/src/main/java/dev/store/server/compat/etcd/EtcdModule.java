@@ -54,15 +54,19 @@ public final class EtcdModule implements ServerModule {
                 serverContext.reads(),
                 headers,
                 new InitialRevision(replica, serverContext.reads()),
-                new FeatureLevelBarrier(
-                        new FeatureLevelCheck(replica, serverContext.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
+                new FeatureLevelBarrier(new FeatureLevelCheck(
+                        replica, serverContext.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 serverContext.threads().watches());
-        EtcdLeases leases =
-                new EtcdLeases(context, new LeaseAuthorizer(serverContext.replica(), serverContext.reads(), serverContext.authorizer()));
+        EtcdLeases leases = new EtcdLeases(
+                context,
+                new LeaseAuthorizer(serverContext.replica(), serverContext.reads(), serverContext.authorizer()));
         EtcdWatch watch = new EtcdWatch(
                 context,
                 new WatchLimits(
-                        limits.watchesPerStream(), limits.watchesPerMember(), serverContext.authorizer(), serverContext.quotas()::watch));
+                        limits.watchesPerStream(),
+                        limits.watchesPerMember(),
+                        serverContext.authorizer(),
+                        serverContext.quotas()::watch));
         EtcdWaitQueue queue = new EtcdWaitQueue(context, leases);
         EtcdElections elections = new EtcdElections(queue, serverContext.quotas());
         EtcdMaintenance maintenance = new EtcdMaintenance(context, serverContext.snapshots());
@@ -82,7 +86,9 @@ public final class EtcdModule implements ServerModule {
         });
         services.forEach(service -> ports.grpc().add(service.bindService(), translator, new StreamLogins(renewal)));
         EtcdCluster cluster = new EtcdCluster(
-                context, serverContext.threads().timer(), serverContext.settings().tls().mode());
+                context,
+                serverContext.threads().timer(),
+                serverContext.settings().tls().mode());
         ports.grpc().add(cluster.bindService(), MemberUrls.interceptor(), translator);
         ports.http().add(new EtcdJson(VERSION, CLUSTER_VERSION));
     }

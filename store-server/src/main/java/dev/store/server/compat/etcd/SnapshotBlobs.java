@@ -2,13 +2,13 @@ package dev.store.server.compat.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.server.compat.etcd.protocol.EtcdHeaders;
 import dev.store.server.compat.etcd.v3.ResponseHeader;
 import dev.store.server.compat.etcd.v3.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Adapts a snapshot stream to etcd's format. etcd's clients expect a multiple of 512 bytes followed by its SHA-256, so
@@ -19,7 +19,7 @@ final class SnapshotBlobs extends ServerCallStreamObserver<SnapshotChunk> {
 
     private final ServerCallStreamObserver<SnapshotResponse> call;
     private final EtcdHeaders headers;
-    private final MessageDigest sha256 = newSha256();
+    private final MessageDigest sha256 = Sha256.newDigest();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
     private long expected;
     private long sent;
@@ -110,13 +110,5 @@ final class SnapshotBlobs extends ServerCallStreamObserver<SnapshotChunk> {
     @Deprecated
     public void disableAutoInboundFlowControl() {
         call.disableAutoRequest();
-    }
-
-    private static MessageDigest newSha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

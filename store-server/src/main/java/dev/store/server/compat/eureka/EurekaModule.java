@@ -16,7 +16,8 @@ public final class EurekaModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         Applications applications = new Applications(services);
-        RecentChanges changes = new RecentChanges(applications, context.threads().background(), System::nanoTime);
+        RecentChanges changes =
+                new RecentChanges(applications, context.threads().background(), System::nanoTime);
         services.addListener(changes);
         ports.http()
                 .add((routes, store) -> routes.addBelow(

@@ -64,7 +64,9 @@ public final class XdsModule implements ServerModule {
         services.addListener(registry);
         policies.listen(registry);
         HostAddresses addresses = new HostAddresses(names, registry::changed);
-        serverContext.threads().every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
+        serverContext
+                .threads()
+                .every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
         pollPermissions(serverContext);
         ProxyCertificates proxyCertificates =
                 ProxyCertificates.open(serverContext.settings().tls());
@@ -86,7 +88,8 @@ public final class XdsModule implements ServerModule {
         ports.grpc()
                 .add(new AdsService(context, serverContext.threads().watches()))
                 .add(reports)
-                .add(new XdsService(clients, survey, serverContext.authorizer(), serverContext.headers(), serverContext.replica()))
+                .add(new XdsService(
+                        clients, survey, serverContext.authorizer(), serverContext.headers(), serverContext.replica()))
                 .addInternal(clients);
     }
 

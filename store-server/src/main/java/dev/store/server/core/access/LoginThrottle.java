@@ -2,8 +2,8 @@ package dev.store.server.core.access;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.memory.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -24,14 +24,7 @@ final class LoginThrottle {
     private final LongSupplier nanos;
 
     /** Guarded by itself. */
-    private final Map<AttemptKey, Failures> all = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<AttemptKey, Failures> eldest) {
-            return size() > MAX_TRACKED;
-        }
-    };
+    private final Map<AttemptKey, Failures> all = BoundedMap.lru(MAX_TRACKED);
 
     private record AttemptKey(String user, String address) {}
 

@@ -1,10 +1,10 @@
 package dev.store.server.core.access;
 
+import dev.store.server.core.memory.BoundedMap;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -20,14 +20,7 @@ final class RecentPasswords {
     private final SecretKeySpec key;
 
     /** Keyed by the stored Argon2id hash, which changes with the password. Guarded by itself. */
-    private final Map<String, byte[]> known = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, byte[]> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    private final Map<String, byte[]> known = BoundedMap.lru(MAX_ENTRIES);
 
     RecentPasswords() {
         byte[] random = new byte[32];

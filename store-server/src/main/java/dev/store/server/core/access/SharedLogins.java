@@ -4,9 +4,9 @@ import dev.store.api.Limits;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.memory.BoundedMap;
 import io.grpc.Context;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -28,14 +28,7 @@ public final class SharedLogins {
     private final LongSupplier clockMs;
 
     /** By user. Guarded by itself. */
-    private final Map<String, Current> current = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Current> eldest) {
-            return size() > Limits.USERS;
-        }
-    };
+    private final Map<String, Current> current = BoundedMap.lru(Limits.USERS);
 
     private record Current(String passwordHash, long createdAtMs, CompletableFuture<Logins.Login> login) {}
 

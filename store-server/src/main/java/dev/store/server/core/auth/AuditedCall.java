@@ -63,7 +63,10 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
 
     /** Wraps a handler so that its calls are recorded, if the audit log wants calls under this rule. */
     public static <Q extends Message, A> ServerCallHandler<Q, A> handler(
-            Authorizer authorizer, MethodPermission<? super Q> methodPermission, Caller caller, ServerCallHandler<Q, A> served) {
+            Authorizer authorizer,
+            MethodPermission<? super Q> methodPermission,
+            Caller caller,
+            ServerCallHandler<Q, A> served) {
         Authorizer.AuditRecorder recorder = authorizer.recorder(methodPermission);
         if (recorder == null) {
             return served;

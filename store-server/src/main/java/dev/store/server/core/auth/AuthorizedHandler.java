@@ -24,7 +24,7 @@ public record AuthorizedHandler<Q, A>(ServerCallHandler<Q, A> handler) implement
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
             if (!(method.getServerCallHandler() instanceof AuthorizedHandler)) {
                 throw new IllegalArgumentException(method.getMethodDescriptor().getFullMethodName()
-                        + " has no authorization rule; bind it with ServiceMethods or ForeignServices");
+                        + " has no authorization rule; bind it with ServiceMethods or ThirdPartyServices");
             }
         }
     }

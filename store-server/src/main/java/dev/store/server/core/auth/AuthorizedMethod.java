@@ -8,4 +8,5 @@ package dev.store.server.core.auth;
  * @param responses checks each response
  * @param <Q> the request type
  */
-public record AuthorizedMethod<Q>(MethodPermission<? super Q> permission, CallerResolver callers, ResponseCheck responses) {}
+public record AuthorizedMethod<Q>(
+        MethodPermission<? super Q> permission, CallerResolver callers, ResponseCheck responses) {}

@@ -3,6 +3,7 @@ package dev.store.server.core.auth;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
@@ -12,8 +13,6 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import io.grpc.Metadata;
 import io.grpc.ServerTransportFilter;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -359,11 +358,7 @@ public final class Authorizer {
 
     /** The SHA-256 hash under which a token is stored. */
     public static ByteString hash(String token) {
-        try {
-            byte[] text = token.getBytes(java.nio.charset.StandardCharsets.UTF_8);
-            return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] text = token.getBytes(java.nio.charset.StandardCharsets.UTF_8);
+        return ByteString.copyFrom(Sha256.newDigest().digest(text));
     }
 }

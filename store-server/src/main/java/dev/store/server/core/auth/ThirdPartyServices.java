@@ -17,7 +17,8 @@ public final class ThirdPartyServices {
     public static ServerServiceDefinition authorized(
             ServerServiceDefinition service, String via, MethodPermission<Message> methodPermission) {
         ServerServiceDefinition.Builder authorized = ServerServiceDefinition.builder(service.getServiceDescriptor());
-        service.getMethods().forEach(method -> authorized.addMethod(authorized(messages(method), via, methodPermission)));
+        service.getMethods()
+                .forEach(method -> authorized.addMethod(authorized(messages(method), via, methodPermission)));
         return authorized.build();
     }
 

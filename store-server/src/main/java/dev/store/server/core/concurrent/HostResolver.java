@@ -1,11 +1,11 @@
 package dev.store.server.core.concurrent;
 
 import dev.store.raft.NamedThreads;
+import dev.store.server.core.memory.BoundedMap;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,14 +47,7 @@ public final class HostResolver implements AutoCloseable {
     private final ThreadPoolExecutor toNew = threads("store-resolve-new");
     private final ThreadPoolExecutor toFailing = threads("store-resolve-failing");
     private final Map<String, CompletableFuture<InetAddress>> inFlight = new HashMap<>();
-    private final Map<String, CachedResult> known = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, CachedResult> eldest) {
-            return size() > MAX_CACHED;
-        }
-    };
+    private final Map<String, CachedResult> known = BoundedMap.fifo(MAX_CACHED);
 
     public HostResolver(Resolver resolver, LongSupplier nanoClock) {
         this.resolver = resolver;

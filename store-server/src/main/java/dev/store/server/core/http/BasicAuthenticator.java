@@ -7,9 +7,9 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.LoginRequest;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.memory.BoundedMap;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -38,14 +38,7 @@ final class BasicAuthenticator {
     private final String salt = UUID.randomUUID().toString();
 
     /** Guarded by itself. */
-    private final Map<ByteString, Login> known = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteString, Login> eldest) {
-            return size() > MAX_CACHED;
-        }
-    };
+    private final Map<ByteString, Login> known = BoundedMap.lru(MAX_CACHED);
 
     BasicAuthenticator(Authorizer authorizer, AdapterCalls calls) {
         this.authorizer = authorizer;

@@ -3,6 +3,7 @@ package dev.store.server.core.snapshot;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotHead;
 import dev.store.raft.SnapshotFile;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,7 +41,7 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
 
     private final ResponseHeaders headers;
     private final boolean heartbeats;
-    private final MessageDigest sha256 = newSha256();
+    private final MessageDigest sha256 = Sha256.newDigest();
 
     private volatile @Nullable Copy copy;
     private volatile boolean writing;
@@ -183,14 +183,6 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
             }
         } catch (IOException e) {
             LOG.debug("snapshot: cannot close the file after reading it: {}", e.toString());
-        }
-    }
-
-    private static MessageDigest newSha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 }

@@ -49,6 +49,8 @@ public final class AccessModule implements ServerModule {
         external.refreshKeys();
         context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
         context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context));
-        ports.grpc().add(new AccessService(context, new PermissionQueries(context.authorizer(), context.headers()), denials));
+        ports.grpc()
+                .add(new AccessService(
+                        context, new PermissionQueries(context.authorizer(), context.headers()), denials));
     }
 }

@@ -3,8 +3,8 @@ package dev.store.server.service.access;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.memory.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -24,14 +24,7 @@ final class DenialCounter implements Authorizer.DenialListener {
     private final LongSupplier nanos;
 
     /** When each caller and method was last logged. Guarded by itself. */
-    private final Map<LogKey, Long> lastLoggedNanos = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<LogKey, Long> eldest) {
-            return size() > MAX_LOG_KEYS;
-        }
-    };
+    private final Map<LogKey, Long> lastLoggedNanos = BoundedMap.fifo(MAX_LOG_KEYS);
 
     private record LogKey(String principal, String method) {}
 

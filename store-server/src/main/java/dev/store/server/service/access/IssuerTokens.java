@@ -15,10 +15,10 @@ import dev.store.api.text.TokenText;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.Identity;
+import dev.store.server.core.memory.BoundedMap;
 import java.text.ParseException;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -42,14 +42,7 @@ final class IssuerTokens implements Authorizer.Verifier {
     /** The results that are valid for one access table, by the hash of the token. */
     private record Cache(AccessTable table, Map<ByteString, Verified> results) {
         Cache(AccessTable table) {
-            this(table, Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<ByteString, Verified> eldest) {
-                    return size() > CACHED_TOKENS;
-                }
-            }));
+            this(table, Collections.synchronizedMap(BoundedMap.lru(CACHED_TOKENS)));
         }
     }
 

@@ -66,12 +66,26 @@ public final class ConfigModule implements ServerModule {
                 new VersionExpiry(view, serverContext.reads(), System::currentTimeMillis),
                 serverContext.authorizer());
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
-                serverContext.replica(), records, view, subscriptions, serverContext.members()::channel, ROLLOUT_STATUS_TIMEOUT);
+                serverContext.replica(),
+                records,
+                view,
+                subscriptions,
+                serverContext.members()::channel,
+                ROLLOUT_STATUS_TIMEOUT);
         SubscriberContext subscribers = new SubscriberContext(
-                view, subscriptions, records, headers, new JsonCache(), System::currentTimeMillis, serverContext.quotas());
+                view,
+                subscriptions,
+                records,
+                headers,
+                new JsonCache(),
+                System::currentTimeMillis,
+                serverContext.quotas());
         ports.grpc()
                 .add(new ConfigService(
-                        context, rolloutStatus, subscribers, serverContext.threads().watches()));
+                        context,
+                        rolloutStatus,
+                        subscribers,
+                        serverContext.threads().watches()));
         ports.grpc().addInternal(rolloutStatus);
     }
 

@@ -186,7 +186,8 @@ final class ConfigReads {
                 boolean later = after != null && after.compareTo(first) >= 0;
                 EntryName from = later && after != null ? after : first;
                 int bytes = 0;
-                for (EntryState state : context.view().entriesAfter(from, !later).values()) {
+                for (EntryState state :
+                        context.view().entriesAfter(from, !later).values()) {
                     if (!within(state.name(), first)) {
                         break;
                     }

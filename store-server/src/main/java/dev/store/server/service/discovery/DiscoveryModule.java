@@ -54,7 +54,8 @@ public final class DiscoveryModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         ServiceRegistry registry = new ServiceRegistry(context.replica(), context.records(), view);
-        ActiveCheckValidator checks = new ActiveCheckValidator(context.settings().checks());
+        ActiveCheckValidator checks =
+                new ActiveCheckValidator(context.settings().checks());
         UpgradeValidator upgrade = new UpgradeValidator(
                 new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ADAPTER_PARITY));
         startJobs(context, registry);
@@ -83,7 +84,8 @@ public final class DiscoveryModule implements ServerModule {
         ChecksSettings checks = context.settings().checks();
         if (checks.enabled()) {
             CheckProber prober = new CheckProber(checks.allowed(), threads.eventLoops(), names);
-            ActiveChecks active = new ActiveChecks(context.replica(), context.members(), registry, prober, threads.timer());
+            ActiveChecks active =
+                    new ActiveChecks(context.replica(), context.members(), registry, prober, threads.timer());
             threads.every(Duration.ofSeconds(1), "checks", active::run);
         }
     }

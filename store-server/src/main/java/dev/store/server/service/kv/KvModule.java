@@ -29,11 +29,14 @@ public final class KvModule implements ServerModule {
         WatchService watches = new WatchService(
                 context.replica().watchHub(),
                 new WatchLimits(
-                        limits.watchesPerStream(), limits.watchesPerMember(), context.authorizer(), context.quotas()::watch),
+                        limits.watchesPerStream(),
+                        limits.watchesPerMember(),
+                        context.authorizer(),
+                        context.quotas()::watch),
                 context.threads().watches());
         watch = watches;
-        RangeStreams ranges =
-                new RangeStreams(context.reads(), context.headers(), context.threads().timer(), Limits.STREAM_LIFE);
+        RangeStreams ranges = new RangeStreams(
+                context.reads(), context.headers(), context.threads().timer(), Limits.STREAM_LIFE);
         ports.grpc()
                 .add(new KvService(context.replica(), context.reads(), context.headers(), ranges))
                 .add(watches)

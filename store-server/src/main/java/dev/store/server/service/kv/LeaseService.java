@@ -102,8 +102,8 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
         Requests.keepAlive(request.getLeaseIdsList());
-        return leaseAuthorizer.keepAliveAllowed(
-                        caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
+        return leaseAuthorizer
+                .keepAliveAllowed(caller, LeaseGrpc.getKeepAliveMethod().getFullMethodName(), request.getLeaseIdsList())
                 .thenApply(renewals -> renewed(request, renewals));
     }
 
@@ -139,7 +139,8 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
         Requests.leaseId(request.getLeaseId());
-        return leaseAuthorizer.timeToLive(caller, LeaseGrpc.getTimeToLiveMethod().getFullMethodName(), request.getLeaseId())
+        return leaseAuthorizer
+                .timeToLive(caller, LeaseGrpc.getTimeToLiveMethod().getFullMethodName(), request.getLeaseId())
                 .thenCompose(reply -> timeToLive(caller, request, reply));
     }
 

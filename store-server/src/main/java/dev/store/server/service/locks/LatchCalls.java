@@ -97,26 +97,28 @@ final class LatchCalls {
                     .then(LockOps.change(key, latch(remaining, seen.latch.getCount())))
                     .then(LockOps.read(key));
         }
-        return context.records().commit(txn.otherwise(LockOps.read(key)).build()).thenCompose(result -> {
-            if (result.getTxn().getSucceeded()) {
-                return counted(result, LockOps.found(result.getTxn(), 1));
-            }
-            Optional<KeyValue> present = LockOps.found(result.getTxn(), 0);
-            if (present.isEmpty()) {
-                throw notFound(id);
-            }
-            LatchState now = LatchState.of(present.get());
-            if (now.latch.getRemaining() == 0) {
-                return counted(result, present);
-            }
-            if (attempt == TRIES) {
-                throw new StoreException(
-                        ErrorCode.OVERLOADED,
-                        "latch \"" + id.name() + "\": conflicted with concurrent writes " + TRIES
-                                + " times (expected: less contention; try again)");
-            }
-            return countDown(caller, id, by, now, attempt + 1);
-        });
+        return context.records()
+                .commit(txn.otherwise(LockOps.read(key)).build())
+                .thenCompose(result -> {
+                    if (result.getTxn().getSucceeded()) {
+                        return counted(result, LockOps.found(result.getTxn(), 1));
+                    }
+                    Optional<KeyValue> present = LockOps.found(result.getTxn(), 0);
+                    if (present.isEmpty()) {
+                        throw notFound(id);
+                    }
+                    LatchState now = LatchState.of(present.get());
+                    if (now.latch.getRemaining() == 0) {
+                        return counted(result, present);
+                    }
+                    if (attempt == TRIES) {
+                        throw new StoreException(
+                                ErrorCode.OVERLOADED,
+                                "latch \"" + id.name() + "\": conflicted with concurrent writes " + TRIES
+                                        + " times (expected: less contention; try again)");
+                    }
+                    return countDown(caller, id, by, now, attempt + 1);
+                });
     }
 
     private CompletableFuture<CountDownResponse> counted(CommandResult result, Optional<KeyValue> present) {

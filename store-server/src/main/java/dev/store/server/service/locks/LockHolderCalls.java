@@ -110,7 +110,8 @@ final class LockHolderCalls {
         return holding(id, token)
                 // Commit even if the entry does not hold the lock, because an earlier attempt of the same operation may
                 // have succeeded.
-                .thenCompose(found -> context.records().commit(proclaim(caller, id, token, found.orElse(null), request)))
+                .thenCompose(
+                        found -> context.records().commit(proclaim(caller, id, token, found.orElse(null), request)))
                 .thenApply(result -> ProclaimResponse.newBuilder()
                         .setHeader(context.headers().at(result.getRevision()))
                         .build());

@@ -8,10 +8,15 @@ import dev.store.server.core.module.ServerModule;
 public final class MaintenanceModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
-        MemberStatusCollector statusCollector = new MemberStatusCollector(context.replica(), context.members(), context.statusReporter());
+        MemberStatusCollector statusCollector =
+                new MemberStatusCollector(context.replica(), context.members(), context.statusReporter());
         ports.grpc()
                 .add(new ClusterService(context.replica(), statusCollector, context.headers()))
                 .add(new MaintenanceService(
-                        context.replica(), context.reads(), context.headers(), context.statusReporter(), context.snapshots()));
+                        context.replica(),
+                        context.reads(),
+                        context.headers(),
+                        context.statusReporter(),
+                        context.snapshots()));
     }
 }

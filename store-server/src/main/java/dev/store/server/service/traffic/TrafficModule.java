@@ -44,7 +44,8 @@ public final class TrafficModule implements ServerModule {
     public void open(ServerContext context, Ports ports) {
         RouteExplainer explainer = new RouteExplainer(parser, policies, services, context.authorizer());
         ports.grpc()
-                .add(new TrafficService(policies, context.records(), context.headers(), explainer, watches, context.quotas())
+                .add(new TrafficService(
+                                policies, context.records(), context.headers(), explainer, watches, context.quotas())
                         .bound());
     }
 

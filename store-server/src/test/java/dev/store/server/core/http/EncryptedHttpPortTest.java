@@ -101,8 +101,7 @@ class EncryptedHttpPortTest {
         }
     }
 
-    private static String get(String scheme, HttpServer server, TestCa ca, @Nullable X509Bundle who)
-            throws Exception {
+    private static String get(String scheme, HttpServer server, TestCa ca, @Nullable X509Bundle who) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         KeyManager[] keys = who == null ? null : who.toKeyManagerFactory().getKeyManagers();
         tls.init(keys, new TrustManager[] {ca.ca().toTrustManager()}, null);

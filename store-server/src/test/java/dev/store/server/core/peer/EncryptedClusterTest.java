@@ -151,8 +151,7 @@ class EncryptedClusterTest {
                 .isFalse();
         assertThat(isLinkGreeted(strangers.write("foreign", "CN=node", MEMBERS), 'T'))
                 .isFalse();
-        assertThat(isLinkGreeted(ca.write("member", "CN=node", MEMBERS), 'T'))
-                .isTrue();
+        assertThat(isLinkGreeted(ca.write("member", "CN=node", MEMBERS), 'T')).isTrue();
     }
 
     private static boolean isLinkGreeted(@Nullable X509Bundle certificate, char mode) throws Exception {

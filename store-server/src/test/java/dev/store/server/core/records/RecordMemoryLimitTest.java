@@ -41,7 +41,8 @@ class RecordMemoryLimitTest {
                     .hasMessage("memory for things: 1000 bytes (expected: less than 1000; delete some, or raise -Xmx"
                             + " on all members)");
         });
-        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
+        assertThat(memoryLimit.rejection(
+                        command(RecordCommand.by(Caller.job("test")).putIfMissing(NEW, StringValue.of("x")))))
                 .as("within another transaction")
                 .isPresent();
     }
@@ -50,10 +51,12 @@ class RecordMemoryLimitTest {
     void newRecordsAreRejectedWhenTheOverallBudgetIsFull() {
         memoryLimit.setOverallBudget(() -> true);
 
-        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
+        assertThat(memoryLimit.rejection(
+                        command(RecordCommand.by(Caller.job("test")).put(NEW, StringValue.of("x")))))
                 .hasValueSatisfying(
                         refusal -> assertThat(refusal).hasMessageContaining("the overall memory budget is full"));
-        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
+        assertThat(memoryLimit.rejection(
+                        command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("x")))))
                 .isEmpty();
     }
 
@@ -61,7 +64,8 @@ class RecordMemoryLimitTest {
     void replacementsDeletesAndOtherViewsAreAccepted() {
         memory.setHeldBytes(5_000);
 
-        assertThat(memoryLimit.rejection(command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
+        assertThat(memoryLimit.rejection(
+                        command(RecordCommand.by(Caller.job("test")).put(KNOWN, StringValue.of("y")))))
                 .isEmpty();
         assertThat(memoryLimit.rejection(
                         command(RecordCommand.by(Caller.job("test")).delete(NEW).touch(NEW))))

@@ -77,8 +77,7 @@ class ProxyCertificatesTest {
     @Test
     void memberAndCaKeysAreNeverDistributed() throws IOException {
         write("n2", ca.issue("CN=n2", builder -> builder.addSanDnsName("n2.member.store")));
-        Files.writeString(
-                directory.resolve("proxies/ca-key.pem"), ca.ca().getPrivateKeyPEM());
+        Files.writeString(directory.resolve("proxies/ca-key.pem"), ca.ca().getPrivateKeyPEM());
         try (ProxyCertificates certificates = open()) {
             assertThat(certificates.of("n2")).isNull();
             assertThat(certificates.of("ca")).isNull();

@@ -78,8 +78,8 @@ class TlsCredentialsTest {
     @Test
     void keysAreReadInTheFormsThatToolsWrite() throws Exception {
         for (boolean rsa : List.of(true, false)) {
-            X509Bundle certificate = ca.issue(
-                    "CN=n1", builder -> (rsa ? builder.rsa2048() : builder).addSanDnsName("n1.member.store"));
+            X509Bundle certificate =
+                    ca.issue("CN=n1", builder -> (rsa ? builder.rsa2048() : builder).addSanDnsName("n1.member.store"));
             ca.write("n1", certificate);
             StringWriter old = new StringWriter();
             try (JcaPEMWriter writer = new JcaPEMWriter(old)) {
@@ -248,8 +248,7 @@ class TlsCredentialsTest {
                 .issue("CN=stranger", builder -> builder);
 
         assertThat(read().distrustReason(List.of(old.getCertificate()))).isNull();
-        assertThat(read().distrustReason(
-                                List.of(old.getCertificate(), ca.ca().getCertificate())))
+        assertThat(read().distrustReason(List.of(old.getCertificate(), ca.ca().getCertificate())))
                 .isNull();
         assertThat(read().distrustReason(List.of(stranger.getCertificate())))
                 .contains("not issued by a CA in tls.authorities");

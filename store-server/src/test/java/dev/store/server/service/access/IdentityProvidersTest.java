@@ -206,7 +206,8 @@ class IdentityProvidersTest {
 
     @Test
     void aProviderOfLocalUsersNamesOnlyStoredUsers() throws Exception {
-        assertThat(whoAmI(plain(), providers.person("auth0|123")).getRolesList()).containsExactly("writer");
+        assertThat(whoAmI(plain(), providers.person("auth0|123")).getRolesList())
+                .containsExactly("writer");
         for (String name :
                 List.of("system:serviceaccount:shop:web", "token:ci", "idp:k8s:system:serviceaccount:ops:admin")) {
             OneSecuredNode.assertRefused(

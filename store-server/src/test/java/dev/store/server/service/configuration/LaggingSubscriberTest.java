@@ -49,7 +49,8 @@ class LaggingSubscriberTest extends OneConfigNode {
             TestCluster.await(
                     "the next version",
                     () -> subscriber.last() != null && subscriber.last().getVersion() == 1_302);
-            assertThat(subscriber.received().get(subscriber.received().size() - 1)).contains("NEXT");
+            assertThat(subscriber.received().get(subscriber.received().size() - 1))
+                    .contains("NEXT");
         }
     }
 

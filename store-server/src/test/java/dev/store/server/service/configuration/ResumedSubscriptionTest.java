@@ -99,7 +99,8 @@ class ResumedSubscriptionTest {
             store.config().delete(name + 8).join();
 
             TestCluster.await(
-                    "the changes", () -> received.containsKey(name + "7 2") && received.containsKey(name + "8 deleted"));
+                    "the changes",
+                    () -> received.containsKey(name + "7 2") && received.containsKey(name + "8 deleted"));
             assertThat(received).hasSize(entries + 2).values().containsOnly(1);
         }
     }

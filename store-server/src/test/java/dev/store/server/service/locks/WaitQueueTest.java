@@ -148,7 +148,8 @@ class WaitQueueTest {
         QueueView view = new QueueView();
         view.loaded(0);
         List<String> notifications = new ArrayList<>();
-        view.observe(LOCK, (revision, holder) -> notifications.add(revision + ":" + (holder == null ? 0 : holder.token())));
+        view.observe(
+                LOCK, (revision, holder) -> notifications.add(revision + ":" + (holder == null ? 0 : holder.token())));
 
         view.apply(1, List.of(change(LockQueue.EXCLUSIVE, 1, 1, true)));
         view.apply(2, List.of(change(LockQueue.EXCLUSIVE, 2, 2, true)));

@@ -1,7 +1,7 @@
 package dev.store.server.compat.consul.kv;
 
 import com.google.protobuf.ByteString;
-import java.util.LinkedHashMap;
+import dev.store.server.core.memory.BoundedMap;
 import java.util.Map;
 
 /**
@@ -23,14 +23,7 @@ public final class BlockingIndexCache {
 
     private record CachedIndex(long index, long newest, int count) {}
 
-    private final Map<Selection, CachedIndex> cache = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Selection, CachedIndex> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    private final Map<Selection, CachedIndex> cache = BoundedMap.lru(MAX_ENTRIES);
 
     /**
      * A summary of one read.

@@ -90,7 +90,8 @@ public record InstanceIdLookup(
     private List<ResolvedInstance> withSameId(Instance instance, Predicate<ResolvedInstance> same) {
         InstanceRef ref = Instances.ref(instance);
         return services.withId(namespace(), instance.getId()).stream()
-                .filter(resolved -> Instances.ref(resolved.registered()).equals(ref) || (mayWrite(resolved) && same.test(resolved)))
+                .filter(resolved ->
+                        Instances.ref(resolved.registered()).equals(ref) || (mayWrite(resolved) && same.test(resolved)))
                 .toList();
     }
 

@@ -108,11 +108,13 @@ public final class LocalLockState {
         Scope scope = Scope.user(namespace);
         ByteString name = ByteString.copyFromUtf8(session.text());
         return context.reads()
-                .large(ReadOptions.getDefaultInstance(), view -> context.replica().leaseKeys(session.delayLease()).stream()
-                        .filter(key -> key.startsWith(scope.prefix()) && CompanionKeys.isDelay(key))
-                        .flatMap(key -> get(view, scope, ScopedKey.key(key)).stream())
-                        .filter(delay -> delay.getValue().equals(name))
-                        .toList());
+                .large(
+                        ReadOptions.getDefaultInstance(),
+                        view -> context.replica().leaseKeys(session.delayLease()).stream()
+                                .filter(key -> key.startsWith(scope.prefix()) && CompanionKeys.isDelay(key))
+                                .flatMap(key -> get(view, scope, ScopedKey.key(key)).stream())
+                                .filter(delay -> delay.getValue().equals(name))
+                                .toList());
     }
 
     /**

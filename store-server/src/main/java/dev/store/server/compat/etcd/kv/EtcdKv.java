@@ -175,7 +175,9 @@ public final class EtcdKv implements BindableService {
         Command built = command.setEtcdRules(true).build();
         Duration left = CallDeadline.remaining();
         return initialRevision
-                .before(() -> context.featureLevelBarrier().await(built).thenCompose(admitted -> replica.propose(built, left)))
+                .before(() -> context.featureLevelBarrier()
+                        .await(built)
+                        .thenCompose(admitted -> replica.propose(built, left)))
                 .thenApply(UnaryResponses::successful);
     }
 

@@ -114,7 +114,8 @@ public final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     alive(request, context.replica().info().revision(), 0));
         }
-        return leaseAuthorizer.keepAlive(caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), request.getID())
+        return leaseAuthorizer
+                .keepAlive(caller, LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(), request.getID())
                 .thenApply(reply -> renewed(request, reply));
     }
 
@@ -135,7 +136,8 @@ public final class EtcdLeases implements BindableService {
             return CompletableFuture.completedFuture(
                     notFound(request, context.replica().info().revision()));
         }
-        return leaseAuthorizer.timeToLive(caller, LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(), request.getID())
+        return leaseAuthorizer
+                .timeToLive(caller, LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(), request.getID())
                 .thenCompose(reply -> timeToLive(caller, request, reply));
     }
 

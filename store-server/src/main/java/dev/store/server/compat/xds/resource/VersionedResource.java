@@ -2,8 +2,7 @@ package dev.store.server.compat.xds.resource;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.store.api.internal.Sha256;
 import java.util.HexFormat;
 
 /**
@@ -36,13 +35,8 @@ public record VersionedResource(String name, Any resource, Inputs inputs, String
     }
 
     private static String version(Any any) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256").digest(any.getValue().toByteArray());
-            return HexFormat.of().formatHex(hash, 0, VERSION_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JDK has SHA-256", e);
-        }
+        byte[] hash = Sha256.newDigest().digest(any.getValue().toByteArray());
+        return HexFormat.of().formatHex(hash, 0, VERSION_BYTES);
     }
 
     public int sizeBytes() {

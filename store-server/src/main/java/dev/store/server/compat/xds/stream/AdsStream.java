@@ -188,7 +188,8 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         client = NodeInfo.instance(node, caller.address());
         nodeInfo = NodeInfo.of(node, namespace, context.secrets().has(caller));
         outbound = nodeInfo.isProxy()
-                ? new OutboundResources(SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable)
+                ? new OutboundResources(
+                        SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable)
                 : null;
         description = NodeInfo.describe(node, namespace).toBuilder()
                 .setMember(context.member())

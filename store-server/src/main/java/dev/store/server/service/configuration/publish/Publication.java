@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
@@ -26,7 +27,6 @@ import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.VersionNumbers;
 import io.grpc.MethodDescriptor;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -193,17 +193,20 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 next.setDescription(kept.getDescription());
             }
         }
-        context.validator().content(item.name, next.getType(), draft.getContent()).ifPresent(difference -> {
-            // A rollback restores content that applications have already run with.
-            if (item.name.group().equals(SpringCompatibilityCheck.GROUP) && from.cause != ConfigCause.CONFIG_CAUSE_ROLLBACK) {
-                throw new StoreException(
-                        ErrorCode.SCHEMA_VIOLATED,
-                        "content of " + item.name + ": " + difference,
-                        Map.of("path", "", "reason", difference),
-                        null);
-            }
-            warnings.add(item.name + ": " + difference);
-        });
+        context.validator()
+                .content(item.name, next.getType(), draft.getContent())
+                .ifPresent(difference -> {
+                    // A rollback restores content that applications have already run with.
+                    if (item.name.group().equals(SpringCompatibilityCheck.GROUP)
+                            && from.cause != ConfigCause.CONFIG_CAUSE_ROLLBACK) {
+                        throw new StoreException(
+                                ErrorCode.SCHEMA_VIOLATED,
+                                "content of " + item.name + ": " + difference,
+                                Map.of("path", "", "reason", difference),
+                                null);
+                    }
+                    warnings.add(item.name + ": " + difference);
+                });
         return next.build();
     }
 
@@ -276,12 +279,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     }
 
     public static ByteString sha256(ByteString content) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            content.asReadOnlyByteBufferList().forEach(digest::update);
-            return ByteString.copyFrom(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK must support SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        content.asReadOnlyByteBufferList().forEach(digest::update);
+        return ByteString.copyFrom(digest.digest());
     }
 }

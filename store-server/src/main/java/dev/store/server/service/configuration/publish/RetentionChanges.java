@@ -48,7 +48,8 @@ public final class RetentionChanges {
         });
         // A publication reads the retention from the view without a transaction condition, so wait until the view has
         // it.
-        return stored.thenCompose(response ->
-                context.txnRunner().awaitViews(response.getHeader().getRevision()).thenApply(shown -> response));
+        return stored.thenCompose(response -> context.txnRunner()
+                .awaitViews(response.getHeader().getRevision())
+                .thenApply(shown -> response));
     }
 }

@@ -1,10 +1,10 @@
 package dev.store.server.service.discovery.registry;
 
+import dev.store.server.core.memory.BoundedMap;
 import dev.store.server.service.discovery.request.CheckId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -64,13 +64,6 @@ final class CheckOutputThrottle {
     }
 
     private static <V> Map<CheckId, V> bounded() {
-        return new LinkedHashMap<>() {
-            private static final long serialVersionUID = 1L;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<CheckId, V> eldest) {
-                return size() > MAX_TRACKED;
-            }
-        };
+        return BoundedMap.fifo(MAX_TRACKED);
     }
 }

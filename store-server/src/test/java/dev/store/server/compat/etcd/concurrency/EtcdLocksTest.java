@@ -210,7 +210,8 @@ class EtcdLocksTest {
         LeaderKey first = here.elections().campaign(campaign(lease(), "one")).getLeader();
         ListenableFuture<CampaignResponse> second = there.waitingElections().campaign(campaign(lease(), "two"));
         awaitQueueLength(2);
-        LeaderRequest leaderRequest = LeaderRequest.newBuilder().setName(bytes(name)).build();
+        LeaderRequest leaderRequest =
+                LeaderRequest.newBuilder().setName(bytes(name)).build();
         Iterator<LeaderResponse> seen = there.elections().observe(leaderRequest);
 
         assertThat(first.getName()).isEqualTo(bytes(name));

@@ -115,8 +115,10 @@ class LargeValueTest {
                         .setValue(bytes(VALUE))
                         .build());
 
-        LeaderRequest leaderRequest = LeaderRequest.newBuilder().setName(bytes("large")).build();
-        assertThat(etcd.elections().leader(leaderRequest).getKv().getValue().size()).isEqualTo(VALUE.length());
+        LeaderRequest leaderRequest =
+                LeaderRequest.newBuilder().setName(bytes("large")).build();
+        assertThat(etcd.elections().leader(leaderRequest).getKv().getValue().size())
+                .isEqualTo(VALUE.length());
         etcd.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 

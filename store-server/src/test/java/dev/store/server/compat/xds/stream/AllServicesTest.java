@@ -118,8 +118,9 @@ class AllServicesTest extends OneNode {
         next(ResourceKind.ENDPOINTS);
         envoy.send(request(ResourceKind.LISTENER).build());
         assertThat(names(next(ResourceKind.LISTENER))).containsExactly("outbound");
-        envoy.send(
-                request(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
+        envoy.send(request(ResourceKind.ROUTES)
+                .addResourceNamesSubscribe("outbound")
+                .build());
         Resource routes = next(ResourceKind.ROUTES).getResources(0);
         assertThat(EnvoyRules.violations(routes.getResource())).isEmpty();
         return clusters;
@@ -128,8 +129,9 @@ class AllServicesTest extends OneNode {
     @Test
     void routesComeOnceTheProxyHasTheirClustersAndEndpoints() throws Exception {
         envoy.send(request(ResourceKind.LISTENER).build());
-        envoy.send(
-                request(ResourceKind.ROUTES).addResourceNamesSubscribe("outbound").build());
+        envoy.send(request(ResourceKind.ROUTES)
+                .addResourceNamesSubscribe("outbound")
+                .build());
 
         // Responses that are due at the same time come in the order of their resource types, not in that of the
         // requests.

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpringCompatibilityCheckTest extends OneConfigNode {
     private static Optional<String> difference(ConfigType type, String text) {
         ByteString content = ByteString.copyFromUtf8(text);
-        return SpringCompatibilityCheck.difference(type, content, Objects.requireNonNull(ContentParser.treeIfAny(type, content)));
+        return SpringCompatibilityCheck.difference(
+                type, content, Objects.requireNonNull(ContentParser.treeIfAny(type, content)));
     }
 
     @ParameterizedTest
