@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.xbill.DNS.Type;
 
-/** Reads the adapter fields that Consul's API stores with instances and nodes, as far as they affect DNS. */
+/**
+ * Reads the Consul-specific fields of instances and nodes that affect DNS responses. Consul's HTTP API stores them as
+ * adapter fields, which are extra name-value pairs.
+ */
 final class ConsulFields {
     private static final String SOURCE = "consul.source";
     private static final String TAGGED_ADDRESSES = "consul.taggedAddresses";

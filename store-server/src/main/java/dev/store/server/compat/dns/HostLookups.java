@@ -12,8 +12,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * Adds the address of an outside host name to a CNAME, because stub resolvers and forwarders such as dnsmasq do not follow it
- * themselves (RFC 1034, section 5.3.1). Only registered host names get here, so the port is not an open resolver.
+ * Resolves the external host name that a CNAME record points to, and adds its address to the response. Stub resolvers
+ * and forwarders such as dnsmasq do not follow a CNAME themselves (RFC 1034, section 5.3.1). Only host names from the
+ * service registry are resolved, so the port is not an open resolver.
  */
 final class HostLookups implements AutoCloseable {
     /** After this time the previous address of the name is used, if there is one. */

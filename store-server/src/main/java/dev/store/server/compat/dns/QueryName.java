@@ -10,8 +10,8 @@ import org.xbill.DNS.Name;
 
 /**
  * A parsed query name below one of Store's domains. The syntax is that of Consul's DNS, where a namespace and a
- * datacenter may follow the kind label: {@code web.service.NAMESPACE.ns.dc1.store}. There is only one datacenter, so
- * its name is ignored.
+ * datacenter may follow the label that gives the kind of lookup, such as {@code service}:
+ * {@code web.service.NAMESPACE.ns.dc1.store}. There is only one datacenter, so its name is ignored.
  *
  * @param domain the domain as spelled in the query, which is also used for names in the response
  * @param namespace the namespace to search

@@ -16,13 +16,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the instances for one name below {@code service}.
+ * Finds the service instances for a DNS name such as {@code web.service.store}.
  *
- * <p>Tags and service names may both contain dots, so the labels can be split into a tag and a service in several ways. Consul's way
- * comes first, in which the service is the last label. The first split for which the service exists and has the tag counts.
+ * <p>Tags and service names may both contain dots, so the labels can be split into a tag and a service in several ways.
+ * Consul's split, in which the service is the last label, is tried first. The lookup uses the first split for which the
+ * service exists and has the tag.
  *
- * <p>The response must not reveal whether services exist that the caller may not read. They count as missing, and the query is
- * refused only if the caller may read none of the services that the name could mean.
+ * <p>The response must not reveal whether services exist that the caller may not read. They count as missing, and the
+ * query is refused only if the caller may read none of the services that the name could mean.
  */
 final class ServiceLookup {
     private final DnsNameLookup names;

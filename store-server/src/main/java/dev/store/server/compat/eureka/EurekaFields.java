@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the parts of a Eureka registration for which {@link Instance} has no field. They are adapter fields with the prefix
- * {@code eureka.}, except for those that released versions keep in metadata, where older members and users' programs read them.
+ * Stores the parts of a Eureka registration for which {@link Instance} has no field. Most are stored as adapter fields
+ * (extra name-value pairs of the instance) with the prefix {@code eureka.}. The parts that released versions of Store
+ * keep in the instance's metadata stay there, because older members and users' programs read them there.
  */
 final class EurekaFields {
     static final String PREFIX = "eureka.";

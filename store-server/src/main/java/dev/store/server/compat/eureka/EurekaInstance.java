@@ -14,9 +14,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * An instance as Eureka shows it, whichever interface registered it.
+ * An instance as Eureka shows it, whichever API it was registered through.
  *
- * @param isProtected whether the service is protected, which is Store's form of self-preservation
+ * @param isProtected whether so many instances of the service are unhealthy that all of them receive traffic; this is
+ *     Store's form of Eureka's self-preservation
  */
 record EurekaInstance(InstanceState state, boolean isProtected) {
     static final String ADDED = "ADDED";

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Translates a Eureka registration into an instance, as if it were the first. {@link EurekaWrites} merges it with an earlier one. */
+/**
+ * Translates a Eureka registration into a Store instance, without regard to earlier registrations. {@link EurekaWrites}
+ * merges the result with the stored instance, if there is one.
+ */
 final class EurekaRegistration {
     static final String PLAIN = "http";
     static final String SECURE = "https";

@@ -17,10 +17,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The changes of the last three minutes, which clients fetch as {@code apps/delta} and apply to their copy of the registry.
+ * Tracks the registry changes of the last three minutes, which Eureka clients fetch as {@code apps/delta} and apply to
+ * their copy of the registry.
  *
- * <p>Tracking starts with the first request for the registry. This member cannot know what changed before that, and the hash does
- * not reveal a changed address, so every instance then counts as changed. A missed deletion does show in the hash.
+ * <p>Tracking starts with the first request for the registry. This member cannot know what changed before that. Clients
+ * verify their copy with a hash of the registry, but a changed address does not alter that hash, so every instance
+ * counts as changed when tracking starts. A missed deletion does alter the hash.
  */
 final class RecentChanges implements ServiceDirectory.ChangeListener {
     /** The same retention as in Eureka. */

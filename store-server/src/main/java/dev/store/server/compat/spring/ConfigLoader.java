@@ -12,9 +12,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the documents of an application in one group, by the rules of Spring Boot's config data processing, which the Config Server
- * runs on its repository. There are three passes over the tree of imports: without conditions, with the cloud platform, and with the
- * active profiles. An entry is loaded once, by the import with the highest precedence that reaches it first.
+ * Loads the configuration documents (property sources) of a Spring application from one group of configuration entries.
+ * It follows Spring Boot's config data processing, which Spring Cloud Config Server runs on its repository.
+ *
+ * <p>There are three passes over the tree of imports: without conditions, with the cloud platform, and with the active
+ * profiles. An entry is loaded once, by the import with the highest precedence that reaches it first.
  */
 final class ConfigLoader {
     static final int MAX_DOCUMENTS = 2_000;

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * Reads entries with the caller's permissions, in the versions that canary releases select for the caller's instance.
+ * Reads configuration entries with the caller's permissions. If an entry has a canary release that selects the caller's
+ * instance, the canary version is read.
  *
  * @param store makes calls on behalf of the caller
  * @param namespace empty for the default namespace

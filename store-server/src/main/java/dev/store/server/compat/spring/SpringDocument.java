@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * One document of an entry, which Spring calls a property source.
+ * One document of a configuration entry, which Spring calls a property source.
  *
  * @param name the source's name, in which the Spring Cloud Config client looks for the profile
  * @param revision the revision of the entry's version

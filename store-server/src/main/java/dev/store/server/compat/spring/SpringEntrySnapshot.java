@@ -19,11 +19,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that one request has read, all from the same moment.
+ * A consistent snapshot of the configuration entries that one request has read.
  *
- * <p>The entries themselves name further entries, through imports and profile groups. The computation of a response is therefore
- * synchronous code that stops when it needs an entry that has not been read, and runs again after the read. At the end, all versions
- * are read once more. If one has changed, the request starts over, so that it never mixes two publications.
+ * <p>The entries themselves name further entries, through imports and profile groups. The computation of a response is
+ * therefore synchronous code that stops when it needs an entry that has not been read, and runs again after the read.
+ * At the end, all versions are read once more. If one has changed, the request starts over, so that it never mixes two
+ * publications.
  *
  * <p>One step runs at a time, so the fields need no lock.
  */

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A check in a request to {@code catalog/register}. Its status and output hold until the next such request. Its {@code Definition} is
- * stored for external monitors and never run, as in Consul.
+ * A health check in a request to Consul's {@code catalog/register}. Its status and output stay unchanged until the next
+ * such request. Its {@code Definition} is stored for external monitors and never run, as in Consul.
  *
  * @param serviceId empty for a check of the node
  */

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Handles {@code catalog/register} and {@code catalog/deregister}, with which a caller registers other nodes and their
  * services.
  *
- * <p>A caller that may write only its service gets no node record: the node's details are then stored with the
- * instance, and the node's checks become checks of the instance. The same holds during a rolling upgrade.
+ * <p>A node's details and checks are normally stored in a separate node record. If the caller may write only its
+ * service, no node record is written: the details are then stored with the service instance, and the node's checks
+ * become checks of the instance. The same holds during a rolling upgrade.
  */
 final class CatalogWrites {
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Makes the registry writes of one request, with optimistic concurrency. The writes are computed from a linearizable
- * read, and the request is retried if an instance changes between that read and its write.
+ * Performs the writes to the service registry for one Consul request, with optimistic concurrency. The writes are
+ * computed from a linearizable read, and the request is retried if an instance changes between that read and its write.
  *
  * @param upgraded whether all members support node records and per-check options
  */

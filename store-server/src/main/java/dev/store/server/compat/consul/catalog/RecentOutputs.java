@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Caches the outputs that checks last reported to this member. While the status stays the same, the registry replicates
- * a new output only periodically. Consul's agent does that too, but shows the newest output on its own routes, and so
- * does this member. Thread-safe.
+ * Caches the latest output text that each health check reported to this member. While a check's status stays the same,
+ * the registry replicates a new output only periodically. Consul's agent does that too, but shows the newest output on
+ * its own routes, and so does this member. Thread-safe.
  */
 final class RecentOutputs {
     private static final int MAX_ENTRIES = 1_000;

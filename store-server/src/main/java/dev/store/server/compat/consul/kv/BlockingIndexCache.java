@@ -5,10 +5,12 @@ import dev.store.server.core.memory.BoundedMap;
 import java.util.Map;
 
 /**
- * Computes the {@code X-Consul-Index} of a key or prefix, and remembers the last one in an LRU cache.
+ * Computes the {@code X-Consul-Index} for blocking queries on a key or prefix, and keeps the last index of each in an
+ * LRU cache.
  *
- * <p>A put shows in the revisions of the entries. A deletion only leaves fewer entries, and the remembered count
- * distinguishes it from no change. For a prefix that is not in the cache, the index is computed from the entries alone.
+ * <p>The index must rise with every change. A put is easy to detect, because it raises the mod revision of an entry. A
+ * deletion leaves no entry with a newer revision, so the cache also stores the number of entries, and a lower number
+ * reveals the deletion. For a prefix that is not in the cache, the index is computed from the entries alone.
  */
 public final class BlockingIndexCache {
     private static final int MAX_ENTRIES = 10_000;

@@ -19,10 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as Consul shows it. A node has a record only if it was registered in the catalog, or has checks or maintenance of its own.
- * Otherwise its details come from an instance on it.
+ * A node as Consul shows it. Store keeps a separate record for a node only if the node was registered in the catalog,
+ * or has node-level checks or maintenance mode. Otherwise the node's details come from a service instance that runs on
+ * it.
  *
- * @param details its {@code ID}, {@code TaggedAddresses} and {@code Meta}, if it was registered in the catalog; else a missing node
+ * @param details its {@code ID}, {@code TaggedAddresses} and {@code Meta}, if it was registered in the catalog; else a
+ *     missing node
  * @param agent whether it stands for a host with an agent, which has the check {@code serfHealth}
  * @param record null if it has none
  * @param created the revision that is shown as its index if it has no record

@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Translates Consul's check definitions into checks of the registry. The owner reports the status of a TTL check, and
- * members run the other kinds.
+ * Translates Consul's health check definitions into those of Store's service registry. The application reports the
+ * status of a TTL check itself, and cluster members run the other kinds of checks.
  */
 public final class CheckTranslator {
     /** As in Consul. */

@@ -9,8 +9,9 @@ import dev.store.server.compat.consul.protocol.ConsulException;
 import java.util.stream.Stream;
 
 /**
- * Names the companion keys that hold a key's flags and lock state. They sort right after the key, so that one range or
- * watch covers them all. A permission on the key also applies to them; see {@link ConsulKeys}.
+ * Builds the names of companion keys: the hidden keys that store the Consul flags and the lock state of an ordinary
+ * key. Companion keys sort right after their key, so that one range or watch covers them all. A permission on the key
+ * also applies to them; see {@link ConsulKeys}.
  */
 public final class CompanionKeys {
     /** The prefix of the keys that describe sessions. */

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides whether the health checks of a session allow it to exist, from this member's view. It reads each node once.
- * Node names and check ids are case-insensitive.
+ * Evaluates the health checks that a Consul session depends on, to decide whether the session is valid. It uses this
+ * member's in-memory copy of the service registry. It reads each node once. Node names and check ids are
+ * case-insensitive.
  */
 public final class NodeHealth {
     private final ServiceDirectory services;

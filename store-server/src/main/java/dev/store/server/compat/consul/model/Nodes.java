@@ -4,7 +4,10 @@ import io.netty.util.NetUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Constants and derived values of Consul's nodes. Store has no agent on each host: a node is where an instance or a caller is. */
+/**
+ * Constants and derived values of Consul's nodes. Store has no agent on each host: a node is simply the host of a
+ * service instance or of a caller.
+ */
 public final class Nodes {
     /** The check that says that an agent is alive. It always passes. */
     public static final String CHECK = "serfHealth";

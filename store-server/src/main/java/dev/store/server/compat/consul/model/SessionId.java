@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id of a session: a UUID made of the ids of its two leases.
+ * The id of a Consul session: a UUID made of the ids of its two leases.
  *
  * @param lease the lease that determines the session's lifetime
  * @param delayLease the lease that outlives the session by the lock delay

@@ -12,9 +12,9 @@ import dev.store.server.core.records.Instances;
 import java.util.Map;
 
 /**
- * Names the adapter fields in which instances, nodes and checks keep the data that only Consul's API shows. A field is
- * stored only if its value does not follow from the registry's own fields. Any caller of {@code store.v1} can write
- * adapter fields, so a malformed one reads as missing.
+ * The names of Consul's adapter fields. Adapter fields are extra name-value pairs on an instance, node or check; these
+ * hold the data that only Consul's API shows. A field is stored only if its value does not follow from the registry's
+ * own fields. Any caller of {@code store.v1} can write adapter fields, so a malformed one reads as missing.
  */
 public final class StoredFields {
     /** {@link #AGENT} or {@link #CATALOG}: the route that registered an instance or node. */

@@ -10,8 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Deletes all keys of a prefix as a series of spans. The spans leave out sessions, the delay keys of lock delays, and the keys that the
- * same transaction writes, because a transaction may change a key only once.
+ * Builds the range deletions that remove all Consul keys with a prefix. The ranges skip three kinds of keys:
+ *
+ * <ul>
+ *   <li>the keys that store sessions;
+ *   <li>delay keys, the hidden keys that enforce Consul's lock delay until they expire;
+ *   <li>keys that the same transaction writes, because a transaction may change a key only once.
+ * </ul>
  */
 public final class TreeDeletion {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

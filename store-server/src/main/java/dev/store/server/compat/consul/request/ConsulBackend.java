@@ -46,12 +46,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Gives route handlers the data that no call on behalf of the caller can: the caller's permissions, and this member's
- * view of services, keys and leases.
+ * Gives Consul's route handlers direct access to this member's state: the caller's permissions, and the local services,
+ * keys and leases. Handlers use it for data that they cannot get through a gRPC call with the caller's permissions.
  *
  * <p>For example, Consul's clients name an instance by its id alone, so it must be looked up among services that the
- * caller may not list. A route must filter this data by {@link ConsulPermissions} before it returns any of it. Futures for a
- * request complete on the request's event loop.
+ * caller may not list. A route must filter this data by {@link ConsulPermissions} before it returns any of it. Futures
+ * for a request complete on the request's event loop.
  */
 public final class ConsulBackend {
     /** The service under which Consul lists its servers. */

@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the instance that a caller means when it names only the id of a service or check, as Consul's clients do. That
- * is the newest instance with the id on the caller's host. If the host has none, it is the only instance with the id
- * that was not registered in the catalog. Instances of services on which the caller has no permission are ignored, so a
- * foreign id looks like an unknown one.
+ * Finds a service instance by a service id or check id alone, which is all that Consul's clients send.
+ *
+ * <p>The result is the newest instance with that id on the caller's host. If that host has none, the result is the
+ * instance with that id on another host, provided that there is only one; instances that were registered in the catalog
+ * do not count here. Instances of services on which the caller has no permission are ignored, so the id of such an
+ * instance looks like an unknown one.
  *
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node

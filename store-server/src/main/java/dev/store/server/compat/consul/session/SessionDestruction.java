@@ -25,8 +25,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Destroys a session. The lock delay of the keys that it still holds starts now, so their delay keys first move to a new lease that
- * lasts exactly that long.
+ * Destroys a Consul session, and starts the lock delay of the keys that it still holds. Each held key has a hidden
+ * delay key, and no session can acquire the key until the delay key expires. The delay keys are therefore first moved
+ * to a new lease whose TTL is the lock delay.
  */
 final class SessionDestruction {
     static final int KEYS_PER_TXN = 100;

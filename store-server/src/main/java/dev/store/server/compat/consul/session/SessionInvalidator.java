@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Invalidates the sessions whose checks are critical or deregistered, with a command in the Raft log.
+ * Invalidates the Consul sessions whose health checks are critical or deregistered, with a command in the Raft log.
  *
  * <p>Any member may do this, even with a stale view. The checks are read at a revision at which the session already
  * exists, and a session must be invalidated if a check is critical at any time of its life.

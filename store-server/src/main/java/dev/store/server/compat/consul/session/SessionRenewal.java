@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Renews a session. Both of its leases are renewed together, because the delay lease must not expire before the session
- * does.
+ * Renews a Consul session. A session has two leases: one for its own lifetime, and a longer one that enforces the lock
+ * delay. Both are renewed together, because the second must not expire before the session does.
  */
 final class SessionRenewal implements StreamObserver<LeaseKeepAliveResponse> {
     private static final long TIMEOUT_SECONDS = 10;

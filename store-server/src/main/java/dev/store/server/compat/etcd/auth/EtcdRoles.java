@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The role methods of etcd's auth service.
  *
- * <p>A user with etcd's role {@code root} has Store's role {@code administrator}. As in etcd, {@code root} can be granted without being
- * added, but is listed only after it was added. A stored role of that name records this. The other built-in roles are listed once a
- * user has them.
+ * <p>A user with etcd's role {@code root} has Store's role {@code administrator}. As in etcd, {@code root} can be
+ * granted without being added, but is listed only after it was added. Adding it stores a role named {@code root}, which
+ * serves as the marker. The other built-in roles are listed once a user has them.
  */
 final class EtcdRoles {
     private static final Permission ALL_KEYS = Permission.newBuilder()

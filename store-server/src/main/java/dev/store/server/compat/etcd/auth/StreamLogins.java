@@ -14,8 +14,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
- * Keeps long calls independent of a token's lifetime: streams, and waits for a lock or an election. The login of such a
- * call is renewed while the call is open.
+ * Renews the login token of a long-running etcd call while the call is open, so that the token does not expire during
+ * the call. Such calls are streams, and waits for a lock or an election.
  *
  * <p>If the token is revoked nevertheless, the stream is closed with {@code UNAVAILABLE}, because etcd's Go client
  * abandons its watches after {@code UNAUTHENTICATED}. The client then logs in and resumes, or learns that its password

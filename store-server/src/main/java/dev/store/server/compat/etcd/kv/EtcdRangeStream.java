@@ -20,11 +20,11 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Semaphore;
 
 /**
- * One {@code RangeStream} call. It sends a range of any size in chunks, as fast as the client reads them. The last chunk carries
- * the header, the count and {@code more}.
+ * One {@code RangeStream} call. It sends a range of any size in chunks, as fast as the client reads them. The last
+ * chunk carries the header, the count and {@code more}.
  *
- * <p>Each chunk is read from a new view, at the revision of the first. A slow client therefore pins no storage. As in etcd, the
- * stream fails if that revision is compacted before the last chunk.
+ * <p>Each chunk is read from a new snapshot of the keyspace, at the revision of the first. A slow client therefore pins
+ * no storage. As in etcd, the stream fails if that revision is compacted before the last chunk.
  */
 final class EtcdRangeStream extends ResponseStream<RangeStreamResponse> {
     private static final int CHUNK_BYTES = 512 << 10;

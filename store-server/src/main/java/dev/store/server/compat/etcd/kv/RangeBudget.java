@@ -8,8 +8,9 @@ import dev.store.server.core.memory.ResponseMemory;
 import java.util.concurrent.Semaphore;
 
 /**
- * The memory that the ranges of one request may use. Every request may use {@link Limits#ETCD_RANGE_BYTES}. A unary gRPC response
- * has to be in memory as a whole, so only one request of the process at a time may use more. Not thread-safe.
+ * The memory that the ranges of one request may use. Every request may use {@link Limits#ETCD_RANGE_BYTES}. A unary
+ * gRPC response has to be in memory as a whole, so only one request at a time in the whole process may exceed that
+ * amount. Not thread-safe.
  */
 final class RangeBudget implements AutoCloseable {
     /** What an entry costs in addition to its key and value while it is held as an object. */

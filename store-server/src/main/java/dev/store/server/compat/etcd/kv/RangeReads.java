@@ -20,11 +20,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Evaluates one range on a view with etcd's semantics. The count covers all keys of the range, whatever the filters and the limit
- * leave out.
+ * Evaluates one range request with etcd's semantics, on a snapshot of the keyspace. The count covers all keys of the
+ * range, whatever the filters and the limit leave out.
  *
- * <p>A range that has a limit and is in key order may end early, with {@code more} set, because such a client continues after the
- * last key. Every other range is returned whole or fails: Kubernetes, for one, ignores {@code more} if it set no limit.
+ * <p>A range that has a limit and is in key order may end early, with {@code more} set, because such a client continues
+ * after the last key. Every other range is returned whole or fails: Kubernetes, for example, ignores {@code more} if it
+ * set no limit.
  */
 final class RangeReads {
     private final KeyspaceView view;

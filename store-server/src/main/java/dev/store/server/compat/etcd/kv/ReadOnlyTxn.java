@@ -12,7 +12,7 @@ import dev.store.server.compat.etcd.v3.ResponseOp;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.TxnResponse;
 
-/** Evaluates a validated transaction without puts and deletions on a view. Its ranges share one memory budget. */
+/** Evaluates a validated read-only transaction on a snapshot of the keyspace. Its ranges share one memory budget. */
 record ReadOnlyTxn(KeyspaceView view, RangeBudget budget) {
     TxnResponse evaluate(TxnRequest request, ResponseHeader header) {
         Txn compares = EtcdTxnTranslator.compares(request).build();

@@ -31,8 +31,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One etcd watch stream, with all its watches. Like the stream of Store's own watch service, it runs in a single pump.
- * The content and the timing of its responses follow etcd.
+ * One etcd watch stream, with all its watches. Like the stream of Store's own watch service, it does all its work in
+ * one serial task (the pump). The content and the timing of its responses follow etcd.
  */
 final class EtcdWatchStream extends WatchPump<WatchRequest> {
     private final Caller caller;

@@ -13,7 +13,10 @@ import dev.store.server.compat.etcd.v3.WatchCreateRequest;
 import dev.store.server.compat.etcd.v3.WatchCreateRequest.FilterType;
 import java.time.Duration;
 
-/** Translates etcd's {@code WatchCreateRequest} into a specification for the watch hub. */
+/**
+ * Translates etcd's {@code WatchCreateRequest} into a specification for the watch hub, the component that delivers key
+ * changes to watchers.
+ */
 final class EtcdWatchTranslator {
     /**
      * The idle time after which a watch with {@code progress_notify} gets a notification. etcd's default is ten

@@ -16,8 +16,9 @@ import dev.store.server.compat.xds.v3.TypedExtensionConfig;
 import dev.store.server.compat.xds.v3.WrrLocality;
 
 /**
- * Builds a cluster's load balancing policy as a list, from which each client uses the first policy that it supports.
- * The older single-value field is not used, because clients reject the whole cluster if they do not know its value.
+ * Builds an xDS cluster's load balancing policy as a list, from which each client uses the first policy that it
+ * supports. The older single-value field is not used, because clients reject the whole cluster if they do not know its
+ * value.
  */
 final class LoadBalancingBuilder {
     /** Power of two choices: of two random instances, the one with fewer active requests is used. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Serves certificates to proxies (SDS) from this member's files. A proxy gets the certificate that is named after its
  * authenticated user.
  *
- * <p>No request names a file, and all connections are encrypted if such files are configured. No key is served unless
- * access control is enforced, because any caller could otherwise create a token for any user.
+ * <p>No request names a file, and the member requires encrypted connections whenever proxy certificates are configured.
+ * No key is served unless access control is enforced, because any caller could otherwise create a token for any user.
  */
 public final class ProxySecrets {
     /** The secret name of a proxy's own certificate. */

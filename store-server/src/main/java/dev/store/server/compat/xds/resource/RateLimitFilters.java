@@ -21,13 +21,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The token buckets of a proxy's rate limits.
+ * Builds the Envoy HTTP filters that hold the token buckets of a proxy's rate limits.
  *
- * <p>Envoy gives each route its own bucket, and refills all of them when it gets a new route table. A limit in the route table would
- * therefore be multiplied by its matches and hosts, and reset by every team's change. Instead the buckets live in HTTP filters that
- * are configured separately (ECDS), and a route only names its bucket. A new filter configuration refills that filter's buckets,
- * and a new list of filters would drain the listener. So the listener has a fixed number of filters, services are spread over them
- * by a hash of their names, and each filter is disabled except on the routes that use it.
+ * <p>Envoy gives each route its own bucket, and refills all of them when it gets a new route table. A limit in the
+ * route table would therefore be multiplied by the number of its matches and hosts, and be reset whenever any team
+ * changes a policy. Instead the buckets live in HTTP filters that are configured separately (ECDS), and a route only
+ * names its bucket. A new filter configuration refills that filter's buckets, and a new list of filters would drain the
+ * listener. So the listener has a fixed number of filters, services are spread over them by a hash of their names, and
+ * each filter is disabled except on the routes that use it.
  */
 public final class RateLimitFilters {
     private static final int FILTERS = 64;

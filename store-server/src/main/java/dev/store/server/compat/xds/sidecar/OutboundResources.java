@@ -15,10 +15,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The listener, clusters, rate limits and route table of one proxy. Used only by the stream's pump. */
+/**
+ * The outbound xDS resources of one proxy: its listener, clusters, rate limits and route table. Not thread-safe: only
+ * the serial task (pump) of the proxy's stream uses it.
+ */
 public final class OutboundResources {
     /**
-     * The retained part of an {@link OutboundPlan}, whose routes would take much memory for each proxy.
+     * The part of an {@link OutboundPlan} that is kept. Keeping the whole plan with its routes would take much memory
+     * for each proxy.
      *
      * @param filters by name
      */

@@ -17,15 +17,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the policy for which one proxy rejects its route table, and keeps that policy out of the table. Used only by the stream's pump.
+ * Finds the traffic policy that makes a proxy reject (NACK) its route table, and keeps that policy out of the table.
+ * Not thread-safe: only the serial task (pump) of the proxy's stream uses it.
  *
- * <p>All services share one table, and a rejection does not say whose routes are at fault. The suspects are the services whose
- * policies differ from those in the last accepted table. If there are several, some are held back and the table is sent again; after
- * each accepted table all of them are released. A policy is blamed only when it is the sole difference between an accepted and a
- * rejected table. It stays out until a new version is published.
+ * <p>All services share one table, and a rejection does not say whose routes are at fault. The suspects are the
+ * services whose policies differ from those in the last accepted table. If there are several, some are held back and
+ * the table is sent again; after each accepted table the policies that were held back are included again. A policy is
+ * blamed only when it is the sole difference between an accepted and a rejected table. It stays out until a new version
+ * is published.
  *
- * <p>In place of a policy the proxy gets the first of these that it does not reject: the version that it accepted last, the policy
- * without its regular expressions, no policy, and finally no routes for the service.
+ * <p>In place of a policy the proxy gets the first of these that it does not reject: the version that it accepted last,
+ * the policy without its regular expressions, no policy, and finally no routes for the service.
  */
 final class PolicyIsolation {
     /** Stands for a service that has no routes in the table. */

@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The scope of a sidecar proxy, which accepts calls from applications and routes them to services by host name.
+ * Describes a sidecar proxy: its identity, its listen address and the services that it routes to. Such a proxy accepts
+ * calls from applications and routes them to services by host name.
  *
  * @param principal the proxy's user, which decides what it may see
  * @param roles the roles from its identity provider, which can differ between two tokens of one principal

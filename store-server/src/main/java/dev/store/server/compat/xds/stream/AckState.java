@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The ACK, NACK and nonce state of one resource type on one stream. Used only by the stream's pump. */
+/**
+ * The ACK, NACK and nonce state of one resource type on one xDS stream. Not thread-safe: only the stream's serial task
+ * (pump) uses it.
+ */
 final class AckState {
     /**
      * The maximum number of unacknowledged responses that are remembered. If the client rejects an older one,

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The registry of this member's xDS clients, indexed by the services that they subscribe to. The thread that updates
- * the views only records what has changed. Another thread notifies the affected subscribers, and no others.
+ * the in-memory services and policies only records what has changed. Another thread notifies the affected subscribers,
+ * and no others.
  */
 public final class XdsClientRegistry implements ServiceDirectory.ChangeListener, TrafficPolicies.Listener {
     /** A generous estimate of the memory for one subscription. */

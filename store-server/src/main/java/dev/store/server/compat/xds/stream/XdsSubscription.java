@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's subscriptions to one resource type, and the versions that the client has. Only touched by the pump of
- * its stream.
+ * One client's subscriptions to one resource type, and the versions that the client has. Not thread-safe: only the
+ * stream's serial task (pump) uses it.
  *
- * <p>Nothing queues up for a client that reads slowly or acknowledges nothing: a change is noted by name, and the
- * resource is looked up when there is room to send it.
+ * <p>Nothing queues up for a client that reads slowly or acknowledges nothing: only the name of a changed resource is
+ * recorded, and the resource is looked up when there is room to send it.
  */
 final class XdsSubscription {
     /** The approximate size limit of a response that may be split. */
