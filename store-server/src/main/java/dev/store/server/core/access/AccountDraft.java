@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A planned write of users, roles and tokens, based on one keyspace view. It applies atomically, and only if every
- * record that was read by name is unchanged.
+ * A planned write of users, roles and tokens, computed from one snapshot of the keyspace. The write is atomic, and uses
+ * optimistic concurrency: it applies only if every record that was read by name is unchanged.
  */
 public final class AccountDraft extends AccountView {
     private final RecordCommand command;

@@ -12,10 +12,12 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Chooses which logins of a user to evict to make room for a new one. A job that logs in for each command and never
- * logs out reaches a limit within seconds. Logins are therefore counted by origin (interface and address): the job
- * evicts its own abandoned logins, and not those of a person elsewhere, of a busy client beside it, or of a fleet of
- * clients on other hosts.
+ * Chooses which logins (stored login tokens) of a user to evict to make room for a new one.
+ *
+ * <p>A script that logs in for each command and never logs out reaches a limit within seconds. Logins are therefore
+ * counted by origin, which is the API that was used plus the client's address. The script then evicts its own abandoned
+ * logins. It does not evict those of a person elsewhere, of a busy client on the same host, or of many clients on other
+ * hosts.
  */
 final class LoginEviction {
     /** Keeps the transaction of a login small. Later logins delete the rest. */

@@ -6,7 +6,10 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessModeRecord;
 import java.util.function.Consumer;
 
-/** Sets the access control mode: enforce, observe or off. Members reject a change that no user could undo. */
+/**
+ * Sets the access control mode: enforce, observe or off. Members reject the change if no user would have the permission
+ * to undo it.
+ */
 public record ModeChange(AccessMode mode) implements Consumer<AccountDraft> {
     @Override
     public void accept(AccountDraft draft) {

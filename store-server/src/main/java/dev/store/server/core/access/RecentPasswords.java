@@ -10,8 +10,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A cache of recently verified passwords, as HMACs under a key that exists only in this process's memory. Repeated
- * logins of a fleet cost one slow hash, while every wrong guess pays the full cost.
+ * A cache of recently verified passwords, as HMACs under a key that exists only in this process's memory. Many clients
+ * that log in with the same password cost one slow hash, while every wrong guess pays the full cost.
  */
 final class RecentPasswords {
     private static final int MAX_ENTRIES = 1_000;

@@ -8,8 +8,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A short-lived administrator token for the owner of a member's data directory. No client can create a token of its name, which has a
- * colon. It replaces the member's previous one and is exempt from the limit on tokens, so nothing can block a recovery.
+ * Creates a short-lived administrator token, with which the owner of a member's data directory regains access.
+ *
+ * <p>Nothing can block a recovery. The token's name, {@code recovery:MEMBER}, contains a colon, so no client can create
+ * a token with that name. The token replaces the member's previous recovery token, and is exempt from the limit on the
+ * number of tokens.
  */
 public final class RecoveryToken implements Consumer<AccountDraft> {
     /** How long it is valid. */

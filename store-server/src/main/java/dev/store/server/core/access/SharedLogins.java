@@ -12,12 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * The logins of etcd's clients. That protocol has no logout, and its clients log in for every command or stream, so one stored login
- * each would soon evict the logins of running clients. Instead, all clients that present a user's password to this member within an hour
- * get the same token. {@link LoginRenewal} keeps the token valid while it is in use. Thread-safe.
+ * Lets etcd clients of the same user share one login token. etcd's protocol has no logout, and its clients log in for
+ * every command or stream. Storing a new token each time would soon evict the logins of running clients. Instead, all
+ * clients that present a user's password to this member within an hour get the same token. {@link LoginRenewal} keeps
+ * the token valid while it is in use. Thread-safe.
  *
- * <p>The password is checked every time. A new password has a new hash, and deletes the user's logins, so no earlier token is handed out
- * after it. The tokens are only in this member's memory; the log holds their hashes.
+ * <p>The password is checked every time. A new password has a new hash, and deletes the user's logins, so no earlier
+ * token is handed out after it. The tokens are only in this member's memory; the log holds their hashes.
  */
 public final class SharedLogins {
     private static final Duration REUSE = Duration.ofHours(1);

@@ -24,11 +24,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one request whose result goes to the audit log. The call has passed the authorizer, which reports denials
- * itself.
+ * Wraps a gRPC call that has a single request, and records its result in the audit log. The call has already passed the
+ * authorizer, which reports denials itself.
  *
- * <p>An administrative action is recorded with its first response. A client that cancels a snapshot just before its end
- * therefore still leaves a line.
+ * <p>An administrative action is recorded when its first response is sent. A snapshot download is therefore audited
+ * even if the client cancels it just before the end.
  */
 public final class AuditedCall<Q extends Message, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
     private static final String HEADER = "header";

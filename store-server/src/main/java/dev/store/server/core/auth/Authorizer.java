@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates and authorizes every client request, on every interface. Writes are checked again at apply. The modes {@code observe}
- * and {@code enforce} run the same checks and differ only in {@link #deny}.
+ * Authenticates and authorizes every client request, in every protocol. The state machine checks writes again when it
+ * applies them. The access control modes {@code observe} (denials are only reported) and {@code enforce} run the same
+ * checks and differ only in {@link #deny}.
  */
 public final class Authorizer {
     /**

@@ -3,7 +3,10 @@ package dev.store.server.core.auth;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** A response whose data is already serialized, in a form that {@link ResponseCheck} can read. */
+/**
+ * A response whose data is already serialized. It exposes the bytes, so that {@link ResponseCheck} can verify that the
+ * caller may read them.
+ */
 public interface EncodedResponse {
     /** The serialized fields of the response message that hold stored data. */
     ByteString data();

@@ -29,11 +29,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Authorizes keepalives and time-to-live requests, which do not pass through the log, and forwards them to the leader.
+ * Authorizes lease keepalives and time-to-live requests, which do not pass through the Raft log, and forwards them to
+ * the leader.
  *
- * <p>The owner's requests are decided from memory. For other callers the keys on the lease are read. Before this member denies a
- * request, or treats a lease as missing, it catches up with the leader: a lagging member must neither deny the owner nor let a stranger
- * renew a lease that it has not seen yet.
+ * <p>Requests from the lease's owner are decided from memory. For other callers the keys on the lease are read. Before
+ * this member denies a request, or treats a lease as missing, it catches up with the leader: a lagging member must
+ * neither deny the owner nor let an unauthorized caller renew a lease that it has not seen yet.
  */
 public final class LeaseAuthorizer {
     /** Up to this many keys are read on the calling thread, if they are in memory. */

@@ -11,15 +11,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The permissions that the requests of a method need. Every method of every interface has a rule. A request for which
- * the rule checks no permission is denied, so a public method must be declared as public: {@link #open}, {@link #login}
- * or {@link PermissionSet#requireNothing}.
+ * The authorization rule of one method: the permissions that its requests need. Every method of every API has such a
+ * rule. A request for which the rule checks no permission is denied, so a public method must be declared as public:
+ * {@link #open}, {@link #login} or {@link PermissionSet#requireNothing}.
  *
  * @param check fails with {@code PERMISSION_DENIED} if the caller lacks a permission that the request needs
  * @param reads whether a request is read-only and returns stored data; its response is withheld if the caller has lost
  *     the permission in the meantime
- * @param deniesPerRequest whether the service rejects a denied request inside the stream, which stays open; otherwise a denial
- *     closes the call
+ * @param deniesPerRequest whether the service rejects a denied request inside the stream, which stays open; otherwise a
+ *     denial closes the call
  * @param auditCategory the audit category
  * @param isLogin whether this is a login call; a credential that is sent with it may have expired long ago, and is
  *     ignored

@@ -12,10 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reports the commands that the state machine would have denied in observe mode, such as a put on another team's lease.
+ * Reports the commands that the state machine allowed only because access control is in {@code observe} mode, and not
+ * enforced. An example is a put on another team's lease.
  *
- * <p>The state machine repeats the checks that the {@link Authorizer} made when the request arrived. A denial with the same
- * message as one that the authorizer has just reported is therefore not counted again.
+ * <p>The state machine repeats the checks that the {@link Authorizer} made when the request arrived. A denial with the
+ * same message as one that the authorizer has just reported is therefore not counted again.
  */
 public final class ObservedDenials {
     /** Reports name the kind of the command after this prefix, because a command does not know its gRPC method. */

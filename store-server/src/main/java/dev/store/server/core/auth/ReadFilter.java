@@ -10,8 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which data one call or stream leaves out because its caller may not read it. Each missing permission is counted and
- * audited once, and again after users, roles or the mode have changed. In {@code observe} mode nothing is left out. Not thread-safe.
+ * Filters the results of one call or stream by the caller's read permissions. Each missing permission is counted and
+ * audited once, and again after users, roles or the mode have changed. In {@code observe} mode nothing is left out. Not
+ * thread-safe.
  */
 public final class ReadFilter {
     /** Bounds the memory of a stream, and the audit lines that one call can cause. */

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Re-authorizes an open call when permissions change. It remembers the caller's permissions at the last check, so while
- * the access table is unchanged, a check is a single comparison.
+ * Re-authorizes an open call when permissions change. It remembers the caller's permissions at the last check, so as
+ * long as the table of users, roles and tokens is unchanged, a check is a single comparison.
  */
 final class Reauthorizer {
     private final Authorizer authorizer;

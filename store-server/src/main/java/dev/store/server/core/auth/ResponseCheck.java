@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the caller may read every key, configuration entry, service, lock and traffic policy in a response,
- * whatever the request asked for. It blocks the data if a {@link MethodPermission} and its service disagree about what a request
- * means.
+ * whatever the request asked for. This is a second line of defense: it blocks the data if a {@link MethodPermission}
+ * and its service disagree about what a request means.
  *
  * <p>The fields that hold such records are found once, from the descriptor of the response type, so a new method is
  * covered without any code. A response is not inspected if its type holds no records, or if the caller may read the

@@ -27,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Calls the node's gRPC services through a {@link LocalChannel}, on behalf of the sender of an HTTP request. */
+/**
+ * Lets HTTP protocol adapters call the node's gRPC services in process. The calls go through a {@link LocalChannel}, on
+ * behalf of the sender of an HTTP request.
+ */
 public final class AdapterCalls implements AutoCloseable {
     /** The interface name of HTTP requests that belong to no protocol adapter. */
     private static final String HTTP = "http";

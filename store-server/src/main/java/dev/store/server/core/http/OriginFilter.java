@@ -9,7 +9,7 @@ import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import io.grpc.Status;
 
 /**
- * Rejects requests that web pages make, which browsers mark with an {@code HttpClientInfo} header. This prevents cross-site
+ * Rejects requests that web pages make, which browsers mark with an {@code Origin} header. This prevents cross-site
  * request forgery: the default ports are open without any configuration, including on developers' machines, and any
  * page can make a browser post to a local port.
  */

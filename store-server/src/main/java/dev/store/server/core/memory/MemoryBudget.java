@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The overall memory budget for everything that clients add to a member: in-memory records, leases and open calls.
  *
- * <p>Each kind has its own limit. Those limits add up to more than the overall budget, so that any one kind can use a
- * large part of it. When the overall budget is full no records are added, and open calls get only what the records
- * leave. The rest of the heap is for caches and working memory.
+ * <p>Each of these kinds also has its own limit. Those limits add up to more than the overall budget, so that any one
+ * kind can use a large part of it. When the overall budget is full no records are added, and open calls get only the
+ * memory that the records do not use. The rest of the heap is for caches and working memory.
  *
  * <p>A budget that is nearly full is reported in the status, and logged once each time it crosses the threshold.
  */

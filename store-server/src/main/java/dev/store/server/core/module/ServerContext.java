@@ -26,7 +26,7 @@ import java.time.Duration;
  * @param quotas the namespace quotas
  * @param headers builds response headers
  * @param reads reads the keyspace
- * @param records commits records and waits for views
+ * @param records commits records and waits until the in-memory views include them
  * @param members the clients for calls to other members
  * @param snapshots streams snapshots of the whole state
  * @param statusReporter adds process-level information to status responses

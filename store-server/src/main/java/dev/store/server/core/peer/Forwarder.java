@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a {@link ForwardingStream} to one member, from the first request on. */
+/** Forwards requests to one other member over a {@link ForwardingStream}, which it opens at the first request. */
 final class Forwarder {
     /** A member of an older version refuses every stream, so attempts are this far apart. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);

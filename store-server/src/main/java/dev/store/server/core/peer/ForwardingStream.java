@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of requests to another member: the commands that a follower forwards, or the requests behind linearizable
- * reads. A gRPC call for each of them costs both members more CPU than the client's own call does.
+ * reads. A separate gRPC call for each request would cost both members more CPU than the client's own call does.
  *
  * <p>The stream accepts requests only after the other member has sent its first message. Until then, and after the
  * stream has closed, the caller uses the unary method, which can tell an unreachable member from an unknown outcome. An

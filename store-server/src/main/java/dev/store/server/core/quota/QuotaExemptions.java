@@ -19,9 +19,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the record writes that a quota must not block, because a team needs them to free space or to keep traffic
- * away from a failing instance. Each depends on something that the quota has already admitted, so none lets a namespace
- * grow without bound.
+ * Identifies the internal writes that are exempt from namespace quotas. A team needs these writes even when it is over
+ * quota, to free space or to keep traffic away from a failing instance. Each exempt write belongs to something that
+ * already passed the quota check, such as a registered instance, so the exemptions do not let a namespace grow without
+ * bound.
  */
 final class QuotaExemptions {
     /** Enough for the reason that Consul's maintenance mode stores. */

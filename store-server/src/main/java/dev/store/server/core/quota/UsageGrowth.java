@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How much a command may add to the usage of its namespace.
+ * Estimates how much a command may add to the quota usage of its namespace.
  *
- * <p>It is computed before the command is proposed, when the outcome of its compares is not known. So the branch of a transaction that
- * adds more counts. In a nested transaction every put counts, and nothing is credited for what it deletes or shrinks.
+ * <p>The estimate is made before the command is proposed, when the outcome of its compares is not known. For a
+ * transaction, it therefore uses the branch that adds more. In a nested transaction every put counts, and nothing is
+ * subtracted for deleted keys or smaller values.
  */
 final class UsageGrowth {
     /** Bounds the work for one command. Deletions beyond this many keys are not credited. */

@@ -9,8 +9,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Indexes subscribers by key, and dispatches changed keys off the view thread. The view thread only records the keys, so it
- * never waits for a subscriber. Changes of one key that arrive before its dispatch are coalesced. Thread-safe.
+ * Notifies subscribers of changed keys on a separate thread. The thread that updates the in-memory views only records
+ * which keys changed, so it never waits for a subscriber. Changes of one key that arrive before its dispatch are
+ * coalesced. Thread-safe.
  *
  * @param <K> keys
  * @param <S> subscribers

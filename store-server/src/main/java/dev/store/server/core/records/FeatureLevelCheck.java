@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether all members support a feature level, for features that must wait for the end of a rolling upgrade.
+ * Tells whether the cluster has reached a feature level, a version number that all members must support. Features that
+ * must wait for the end of a rolling upgrade use this check.
  *
  * <p>A level takes effect with the first log entry after the leader has heard from all members. A new or idle cluster
  * may not have such an entry yet, so this class commits empty ones. Only the first query waits for the leader to poll

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The syntax of an instance's address. Envoy and gRPC reject a whole update for one IP address in a spelling that
- * {@code inet_pton} does not accept, so proxies are only sent canonical addresses.
+ * Validates and normalizes the address of a service instance. Envoy and gRPC reject a whole xDS update if it has one IP
+ * address in a spelling that {@code inet_pton} does not accept, so proxies are only sent canonical addresses.
  */
 public final class HostAddress {
     private static final Pattern DOTTED = Pattern.compile("[0-9]+(\\.[0-9]+){3}");

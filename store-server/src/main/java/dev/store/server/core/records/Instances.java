@@ -7,7 +7,7 @@ import dev.store.api.v1.InstanceState;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Conventions about instances that the registry and several protocol adapters share. */
+/** Constants and helper methods for service instances, shared by the service registry and several protocol adapters. */
 public final class Instances {
     /** The reserved service whose instances are the records of nodes. No ordinary service can have this name. */
     public static final String NODES = "/nodes";

@@ -6,7 +6,7 @@ import dev.store.raft.keyspace.RecordKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One applied change of one record.
+ * An applied change of one record, which is an internal key in which a service stores its state.
  *
  * @param namespace the record's namespace
  * @param kind the record's kind

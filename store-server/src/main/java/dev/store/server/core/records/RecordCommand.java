@@ -16,7 +16,10 @@ import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.GrantLease;
 
-/** Builds one transaction over the records of one namespace. */
+/**
+ * Builds one transaction on the records (the internal keys of discovery, configuration, locks and other services) of
+ * one namespace.
+ */
 public final class RecordCommand {
     private final Command.Builder command;
     private final Txn.Builder txn = Txn.newBuilder();

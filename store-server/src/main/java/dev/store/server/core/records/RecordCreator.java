@@ -3,8 +3,9 @@ package dev.store.server.core.records;
 import dev.store.raft.keyspace.KeyRecord;
 
 /**
- * The creator of a record, and the address it came from. The keyspace stores only the last writer, so a record that
- * another principal rewrites {@linkplain #stored stores} its creator itself.
+ * The principal that created a record, and that principal's address. The keyspace remembers only the last writer of a
+ * key. If another principal rewrites a record, the creator is therefore {@linkplain #stored stored} in the record
+ * itself.
  *
  * @param principal empty for an anonymous caller
  * @param address the IP address; empty if it is unknown

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the in-memory {@linkplain RecordView views} up to date with the state that this member has applied. It loads
- * them from the keyspace, then delivers each later change exactly once and in order, on a dedicated thread.
+ * them from the keyspace, then delivers each later change exactly once and in order, on a dedicated thread. Other
+ * comments call it the feed thread or the view thread.
  *
  * <p>The apply thread only inspects one byte of each changed key. If the views fall too far behind, the queued changes
  * are dropped and the views are reloaded, which bounds memory.

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Rejects commands that add records to a view whose {@linkplain ViewMemory memory budget} is full. Every member holds
- * all records in memory, so exceeding the budget would crash all members, and again at each restart. Commands that
- * replace, renew or delete records are still accepted.
+ * Rejects commands that add records to an in-memory view whose {@linkplain ViewMemory memory budget} is full. Every
+ * member holds all records in memory, so exceeding the budget would crash all members, and again at each restart.
+ * Commands that replace, renew or delete records are still accepted.
  */
 final class RecordMemoryLimit {
     private final List<RecordView> views;

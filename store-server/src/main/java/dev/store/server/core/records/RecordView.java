@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An in-memory view (materialized view) of some kinds of records. The {@link RecordFeed} updates it from a single
- * thread, and the view must safely publish whatever other threads read. A view must not block and must not throw.
+ * An in-memory view (materialized view) of some kinds of records. Records are the internal keys in which services such
+ * as discovery, configuration and locks store their state. The {@link RecordFeed} updates it from a single thread, and
+ * the view must safely publish whatever other threads read. A view must not block and must not throw.
  */
 public interface RecordView {
     /** The record kinds that the view receives. */

@@ -10,7 +10,10 @@ import dev.store.server.core.read.Reads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The services' access to their records: it commits transactions, and waits for the views to catch up. */
+/**
+ * Gives services such as discovery, configuration and locks access to their records, the internal keys that hold their
+ * state. It commits transactions, and waits until this member's in-memory views of the records have caught up.
+ */
 public final class Records {
     /** How long a committed write waits for the views. A reload of the views does not delay its response any longer. */
     private static final Duration VIEW_TIMEOUT = Duration.ofMillis(500);

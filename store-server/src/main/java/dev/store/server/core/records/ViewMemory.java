@@ -1,8 +1,8 @@
 package dev.store.server.core.records;
 
 /**
- * The memory budget of one view: its limit and its estimated usage. Caches that the view can drop, such as contents
- * that can be read from the keyspace again, are not counted.
+ * The memory budget of one in-memory view of records: its limit and its estimated usage. Caches that the view can drop,
+ * such as contents that can be read from the keyspace again, are not counted.
  */
 public final class ViewMemory {
     private final String of;

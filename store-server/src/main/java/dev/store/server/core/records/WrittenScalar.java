@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 /**
- * An unquoted YAML scalar such as {@code 0042} or {@code True}, as the text that was written. A reader that expects a number or a
- * boolean asks for {@link #typed}.
+ * An unquoted YAML scalar such as {@code 0042} or {@code True}, kept as a string in its original spelling. Code that
+ * expects a number or a boolean calls {@link #typed}.
  */
 public final class WrittenScalar extends TextNode {
     private static final long serialVersionUID = 1L;

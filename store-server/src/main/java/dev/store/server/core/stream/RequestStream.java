@@ -12,7 +12,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base class of a bidirectional stream. The pump of {@link ResponseStream} also consumes the requests.
+ * Base class of a bidirectional gRPC stream. Requests are handled in the same serial task (the pump of
+ * {@link ResponseStream}) that writes the responses.
  *
  * @param <Q> the request type
  * @param <A> the response type

@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route with a single match and with all inherited settings filled in. Proxies, gRPC clients, the Java client and
- * {@code explain} all derive their routing from these, which is why they agree.
+ * A traffic policy route in normalized form: it has a single match, and all inherited settings are filled in. Proxies,
+ * gRPC clients, the Java client and {@code explain} all derive their routing from these routes, so they all route a
+ * call in the same way.
  *
  * @param paths conditions that the path must all meet; never empty
  * @param conditions the other conditions; its path fields are unset

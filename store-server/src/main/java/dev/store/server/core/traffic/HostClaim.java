@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A service's claim to some paths of a host, made by a match that lists hosts. Proxies hand a request to the service with
- * the first matching claim in {@link #PRECEDENCE}. That service's routes then decide as usual.
+ * A host and path for which a service wants to receive requests. A traffic policy makes such a claim when one of its
+ * route matches lists hosts.
+ *
+ * <p>Proxies hand a request to the service with the first matching claim, in the order of {@link #PRECEDENCE}. That
+ * service's routes then apply as usual.
  */
 record HostClaim(String service, String host, PathCondition path) {
     /** The most specific host first, then the most specific path. Only policies that older versions stored can tie. */

@@ -17,9 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks the hosts that a publication claims. The owners of a host are the services whose policies list it, canary releases
- * included. The caller needs write permission on an owner's policy to join that owner's host, or to take paths from that owner.
- * Claims that a service already has are not checked again, so each team can keep publishing its own policy.
+ * Checks that newly published traffic policies do not take over another team's host names. A policy claims a host by
+ * listing it in a route match. The owners of a host are the services whose policies list it, canary releases included.
+ *
+ * <p>To claim a host that has an owner, or to take paths from an owner, the caller needs write permission on that
+ * owner's policy. Claims that a service already has are not checked again, so each team can keep publishing its own
+ * policy.
  */
 final class HostOwnership {
     private final TrafficPolicies policies;

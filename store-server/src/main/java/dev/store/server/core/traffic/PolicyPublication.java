@@ -5,7 +5,10 @@ import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The rule for configuration entries of the group {@value PolicyParser#GROUP}: each is a valid policy, and takes no other team's host. */
+/**
+ * Validates traffic policies when they are published as configuration entries of the group {@value PolicyParser#GROUP}.
+ * Each entry must be a valid policy, and must not claim a host name that belongs to another team.
+ */
 public final class PolicyPublication implements ContentRule {
     private final PolicyParser parser;
     private final TrafficPolicies policies;

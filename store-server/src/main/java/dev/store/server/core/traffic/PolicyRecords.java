@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The records of one policy, collected from one revision or from a reload. */
+/**
+ * Collects the stored records of one traffic policy: its configuration entry, its versions and its canary release. They
+ * come either from the changes of one revision, or from a full reload of the keyspace.
+ */
 final class PolicyRecords {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyRecords.class);
 

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * The checks that only a new policy must pass. A stored policy is read without them, because older versions did not make them and
- * their policies must keep working.
+ * Additional validation of a traffic policy that runs only at publication. Stored policies are loaded without these
+ * checks, because older versions of Store did not make them, and the policies that those versions accepted must keep
+ * working.
  */
 final class PublicationCheck {
     private static final int QUERY_NAME_BYTES = 1_024;

@@ -17,11 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A traffic policy in which each route to another service continues with that service's routes, so that a canary release also
- * holds for calls that come through a gateway policy. xDS has no way to chain route tables, so the routes are merged here.
+ * A traffic policy merged with the policies of the services that it routes to. If a gateway's policy routes a call to
+ * another service, that service's routes apply next, so its canary release also covers calls through the gateway. xDS
+ * has no way to chain route tables, so the routes are merged here.
  *
- * <p>A target that names a subset selects instances directly, and is not followed. Neither is a route that leads back to a service
- * that the call has already passed: the call then goes to the instances of the service that has this route.
+ * <p>A target that names a subset selects instances directly, so its service's routes are not merged. The same holds
+ * for a route that leads back to a service that the call has already passed: the call then goes to the instances of the
+ * service that has this route.
  */
 public final class ResolvedPolicy {
     /** Bounds the time that resolving takes, whatever the policies of other teams say. */

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch on a stream. It enters the stream's ready queue whenever it may have output, and is in the queue at most
- * once.
+ * One watch on a stream. Whenever the watch may have something to send, it joins the stream's queue of ready watches.
+ * It is in that queue at most once.
  */
 public final class OpenWatch {
     private final long id;

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Base class of a gRPC stream that multiplexes watches, in any protocol.
  *
- * <p>The pump serves the ready watches round-robin, so that a busy watch does not starve the others. Unwritten events
- * stay in the watchers, whose buffers are bounded. The next request is read from the connection only after the previous
- * one has been handled.
+ * <p>One serial task, the pump, serves the watches that have something to send. It serves them round-robin, so that a
+ * busy watch does not starve the others. Unwritten events stay in the watchers, whose buffers are bounded. The next
+ * request is read from the connection only after the previous one has been handled.
  *
  * @param <Q> the request type
  */

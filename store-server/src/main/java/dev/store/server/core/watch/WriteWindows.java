@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Decides how many bytes a watch stream may buffer in its connection before backpressure applies.
  *
- * <p>With gRPC's default of 32 KiB, the pump thread must be woken for each response, which costs more than building the
- * response. The first streams therefore get a larger window. A client that does not read keeps its whole window in
- * direct memory, so later streams get gRPC's default.
+ * <p>With gRPC's default of 32 KiB, the thread that writes the stream must be woken for each response, which costs more
+ * than building the response. The first streams therefore get a larger window. A client that does not read keeps its
+ * whole window in direct memory, so later streams get gRPC's default.
  */
 final class WriteWindows {
     /** gRPC's default ({@code AbstractStream.TransportState.DEFAULT_ONREADY_THRESHOLD}). */

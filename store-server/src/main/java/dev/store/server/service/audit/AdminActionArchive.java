@@ -8,7 +8,8 @@ import java.nio.file.Path;
 
 /**
  * Saves the administrative actions of an audit file that rotation is about to delete, in {@code FILE.acts}. The archive
- * rotates like the audit file but holds administrative actions only, so only newer actions can push one out.
+ * rotates like the audit file but holds administrative actions only, so other audit lines can never cause an action to
+ * be deleted.
  */
 final class AdminActionArchive {
     private static final int BATCH_CHARACTERS = 16 << 10;

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The audit line of one call. docs/operations/audit.md describes its fields, whose names are released. */
+/**
+ * The audit line of one call. docs/operations/audit.md describes its fields, whose names must stay compatible with
+ * released versions.
+ */
 record AuditLine(
         Instant time,
         Event event,

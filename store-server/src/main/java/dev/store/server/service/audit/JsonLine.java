@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The form that all audit lines share: one JSON object that begins with {@code time} and {@code event}. Everything but ASCII is
+ * Formats an audit log line as one JSON object that begins with {@code time} and {@code event}. Everything but ASCII is
  * escaped, so that no name can start a line or move a terminal's cursor.
  */
 final class JsonLine {

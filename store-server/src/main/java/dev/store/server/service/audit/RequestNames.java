@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes the numbers, flags and names of a request into an audit line. String and bytes fields must be on an allowlist,
- * so that a field added later cannot leak a value, a password or a token.
+ * Writes the non-sensitive fields of a request into an audit line: numbers, booleans, and names such as keys, users and
+ * services. String and bytes fields must be on an allowlist, so that a field added later cannot leak a value, a
+ * password or a token.
  */
 final class RequestNames {
     private static final int MAX_CHARACTERS = 512;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call that acquires a lock.
  *
- * <p>A queue entry belongs to the call that last wrote its owner record. Only that call may be granted the lock, and
+ * <p>The call waits with an entry in the lock's queue. A client's retry can take over the same entry, so each entry has
+ * an owner record, and belongs to the call that last wrote that record. Only that call may be granted the lock, and
  * only that call may withdraw the entry. A call that is canceled on one member therefore never removes a lock that
  * another member has granted to the client's retry.
  */

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first entry of each queue of a lock, as a transaction read them.
+ * The first entry in each of a lock's wait queues (exclusive, shared and semaphore), as read by one transaction.
  *
  * @param exclusive the first exclusive entry
  * @param shared the first shared entry

@@ -1,6 +1,6 @@
 /**
- * Locks, semaphores, elections, barriers and latches. The records alone decide who holds a lock; the in-memory views
- * only find the calls to wake.
+ * Locks, semaphores, elections, barriers and latches. Only the replicated records in the keyspace determine the holder
+ * of a lock. The in-memory views of those records serve only to find the waiting calls that must be woken.
  */
 @NullMarked
 package dev.store.server.service.locks;

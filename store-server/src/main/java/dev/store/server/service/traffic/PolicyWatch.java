@@ -38,7 +38,11 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
      */
     record WatchScope(String namespace, Set<String> services, CanaryCandidate caller, Predicate<String> isReadable) {}
 
-    /** @param followed the revisions of the other policies that were merged in */
+    /**
+     * Identifies the version of a policy that was last sent.
+     *
+     * @param followed the revisions of the other policies that were merged in
+     */
     private record Sent(long version, long revision, List<Long> followed) {}
 
     private final WatchScope wanted;

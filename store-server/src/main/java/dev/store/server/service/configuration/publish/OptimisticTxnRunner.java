@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a read-modify-write with optimistic concurrency: it plans a transaction that is conditional on what was read,
  * proposes it, and plans again after a conflict. All attempts share one operation id, so at most one takes effect.
  *
- * <p>The first plan uses the local view. The view is refreshed only if that plan fails or changes nothing, so the usual
- * write needs no extra round trip.
+ * <p>The first plan uses this member's in-memory view, which may be stale. The view is refreshed only if that plan
+ * fails or changes nothing, so the usual write needs no extra round trip.
  */
 public final class OptimisticTxnRunner {
     private static final int MAX_ATTEMPTS = 100;

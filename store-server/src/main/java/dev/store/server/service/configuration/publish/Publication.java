@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes one or more entries in a single transaction. */
+/** Publishes one or more configuration entries in a single transaction. */
 public final class Publication implements OptimisticTxnRunner.Change<ConfigPublishResponse> {
     /**
      * A request to publish.

@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Publishes an old version as a new one. The old version is read during planning, because the first attempt may have
- * deleted it, and a retry must still get the original response.
+ * Rolls back a configuration entry, by publishing the content of an old version as a new version.
+ *
+ * <p>The old version is read while the transaction is planned, and not earlier. If a client retries a rollback, its
+ * first attempt may already have deleted the old version, and the retry must still get the original response.
  */
 public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishResponse> {
     private final ConfigContext context;

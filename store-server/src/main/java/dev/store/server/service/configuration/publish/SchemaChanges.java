@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** Attaches, detaches and lists schemas. */
+/** Attaches, detaches and lists the JSON Schemas that validate configuration entries. */
 public final class SchemaChanges {
     private static final int MAX_VIOLATIONS = 100;
 

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the heap that {@link ConfigView} needs for names, labels, rules and schemas. Content is not counted,
- * because the view can drop it. The constants were measured on large views. Used only by the feed thread.
+ * because the view can drop it. The constants were measured on large views. Used only by the thread that updates the
+ * view.
  */
 final class ConfigMemory {
     private static final long ENTRY_BYTES = 1_100;

@@ -8,7 +8,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an entry at one revision.
+ * The state of a configuration entry at one revision.
  *
  * @param record the stored entry record
  * @param modRevision the revision at which that record was last written

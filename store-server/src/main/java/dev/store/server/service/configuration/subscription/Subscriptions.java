@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes this member's subscribers by entry and group. The feed thread only queues changes; other threads deliver
- * them.
+ * Indexes this member's configuration subscribers by entry and group. The thread that updates the in-memory view only
+ * queues changes; other threads deliver them.
  */
 public final class Subscriptions implements ConfigView.Listener {
     private final Map<EntryName, Set<ConfigSubscriberState>> byEntry = new ConcurrentHashMap<>();

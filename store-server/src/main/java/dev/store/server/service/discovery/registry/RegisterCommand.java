@@ -23,10 +23,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command for one attempt at a registration, computed from this member's view.
+ * Builds the Raft command for one attempt to register a service instance, from this member's in-memory view of the
+ * registry.
  *
- * <p>A plain registration replaces whatever is there, and needs no condition. Any other registration depends on what the view shows,
- * so its command is {@linkplain #isConditional conditional} on the revisions that were read.
+ * <p>A plain registration overwrites any existing instance unconditionally. Any other registration, such as an update,
+ * depends on what the view shows, so its command is {@linkplain #isConditional conditional} on the revisions that were
+ * read.
  */
 final class RegisterCommand {
     private final Caller caller;

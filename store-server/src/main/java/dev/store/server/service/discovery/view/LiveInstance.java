@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The state of an instance at one revision. It is immutable, and encoded at most once however often it is sent. */
+/**
+ * The state of a service instance at one revision. It is immutable, and encoded at most once however often it is sent.
+ */
 public final class LiveInstance {
     /** The weight of an instance that specifies none. */
     static final int DEFAULT_WEIGHT = 100;

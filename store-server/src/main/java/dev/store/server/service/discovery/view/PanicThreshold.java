@@ -6,8 +6,8 @@ import dev.store.api.v1.ServicePolicy;
  * The panic threshold (Envoy), or self-preservation (Eureka), of a service. When nearly all instances fail, the cause
  * is probably elsewhere, such as the network, and calling possibly healthy instances is better than calling none.
  *
- * <p>With the default of 30 %, a service can lose two of three instances without protection, so callers are not sent to
- * dead instances in ordinary failures.
+ * <p>With the default of 30 %, a service can lose two of three instances before the threshold takes effect, so callers
+ * are not sent to dead instances in ordinary failures.
  */
 public final class PanicThreshold {
     static final int DEFAULT_PERCENT = 30;

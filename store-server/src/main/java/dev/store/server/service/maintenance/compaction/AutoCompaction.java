@@ -22,9 +22,11 @@ import org.slf4j.LoggerFactory;
  * Compacts the MVCC history as configured. Only the leader proposes a compaction, through the log, so all members
  * compact at the same revision.
  *
- * <p>Compaction is irreversible, so a wall clock that is ahead must not age the history: it is trusted only as far as
- * {@link TrustedClock} confirms it. A clock that was once ahead must not block compaction until real time catches up
- * either, so a revision that {@link RevisionTimeline} saw long enough ago also counts as old.
+ * <p>Compaction is irreversible, so a wall clock that runs ahead must not make the history look older than it is. The
+ * wall clock is therefore trusted only as far as {@link TrustedClock} confirms it.
+ *
+ * <p>A clock that was once ahead leaves revisions with timestamps in the future. These must not block compaction until
+ * real time catches up, so a revision also counts as old if {@link RevisionTimeline} saw it long enough ago.
  */
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
