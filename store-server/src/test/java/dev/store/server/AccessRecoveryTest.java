@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The owner of a data directory regains access to a cluster without TLS whose only administrator token is lost. */
+/**
+ * Tests that the owner of a data directory regains access to a cluster without TLS whose only administrator token is
+ * lost.
+ */
 @Timeout(120)
 class AccessRecoveryTest {
     @TempDir

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks in the sources that the caller cannot be omitted: only a {@code Caller} starts a command, and every public
- * service receives its caller from its binding.
+ * Scans the source code to check that no request can lose the identity of its caller. Only the class {@code Caller} may
+ * create a Raft command. Only peer services may extend gRPC's generated base classes, which do not pass the caller to
+ * their methods.
  */
 class CallerRulesTest {
     private static final Pattern COMMAND_BEGUN = Pattern.compile(

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the packages below the entry points have no import cycle. Import control only orders the layers. */
+/**
+ * Checks that the packages below the entry points have no import cycle. The build's import control rules check only the
+ * dependencies between layers.
+ */
 class PackageCyclesTest {
     private static final Path ROOT = Path.of("src/main/java/dev/store/server");
     private static final Pattern IMPORT =

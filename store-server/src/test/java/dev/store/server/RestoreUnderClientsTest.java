@@ -249,7 +249,7 @@ class RestoreUnderClientsTest {
                 .isGreaterThan(last);
     }
 
-    /** Records its name when the watch is created, and then the key of every event. */
+    /** A watch listener that records its name when the watch is created, and then the key of every event. */
     private record Keys(Set<String> seen, String name) implements WatchListener {
         @Override
         public void onCreated(long startRevision) {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the audit lines that the calls of a real node leave. */
+/** Tests the audit log lines that a real node writes for its calls. */
 @Timeout(120)
 class AuditedCallsTest {
     /**

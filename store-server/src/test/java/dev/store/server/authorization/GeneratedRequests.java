@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Requests of any type, generated from its descriptor. None of them contains the marker of the {@link OtherTenantData}. */
+/**
+ * Generates gRPC requests of any type from its protobuf descriptor, for tenant isolation tests. No request contains the
+ * marker string of {@link OtherTenantData}, so a response that contains the marker has leaked data.
+ */
 final class GeneratedRequests {
     /** Deep enough for the key of a put in a transaction. */
     private static final int DEPTH = 5;

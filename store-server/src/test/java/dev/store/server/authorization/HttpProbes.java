@@ -25,7 +25,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.xbill.DNS.Type;
 
-/** The HTTP and DNS counterpart of {@link GeneratedRequests}: every route with no name, each tenant's name, and wildcards. */
+/**
+ * Sends generated HTTP and DNS requests for tenant isolation tests, as {@link GeneratedRequests} provides them for
+ * gRPC. It requests every route with no name, with each tenant's name, and with wildcards.
+ */
 final class HttpProbes {
     private static final List<String> NAMES =
             List.of("", OtherTenantData.OWN, OtherTenantData.THEIRS, OtherTenantData.TENANT, "*");

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests permissions that a request does not name: {@code observe} mode counts what {@code enforce} mode denies, and
- * {@code enforce} mode counts it too.
+ * Tests the access control modes for permissions that a request needs indirectly, such as for an entry that a
+ * placeholder refers to. The mode {@code observe} must count each denial that {@code enforce} would make, and
+ * {@code enforce} must count it too.
  */
 class ObserveModeTest extends OneNode {
     private static final String ENDPOINTS =

@@ -47,11 +47,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The marked data of another tenant. It lies in the namespace {@value #TENANT}, and under the name {@value #THEIRS} in the default
- * namespace, where the narrow caller owns the names that start with {@value #OWN}.
+ * A test fixture with another tenant's data, which contains a marker string so that leaks can be detected. The data is
+ * in the namespace {@value #TENANT}, and under the name {@value #THEIRS} in the default namespace, where the restricted
+ * caller under test owns the names that start with {@value #OWN}.
  *
- * <p>Requests may contain these three words, so errors may repeat them. No request contains the marker, which is in all values,
- * and in the names of further records that only a list or a wildcard can find.
+ * <p>Requests may contain these three words, so errors may repeat them. No request contains the marker, which is in all
+ * values, and in the names of further records that only a list or a wildcard can find.
  */
 final class OtherTenantData {
     static final String OWN = "own";

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /**
- * A tenant isolation test. It calls every method of every interface with generated requests, next to the marked data of
- * another tenant. No marker may come back, and no marked record may change. The server itself lists the methods, so a
- * new one is tested without an edit here.
+ * A tenant isolation test. It calls every method of every interface with generated requests, on a node that also holds
+ * another tenant's data. That data contains a marker string. No response may contain the marker, and none of that data
+ * may change. The server itself lists the methods, so a new one is tested without an edit here.
  */
 @Timeout(300)
 class TenantIsolationTest {

@@ -1,6 +1,6 @@
 package dev.store.server.crossprotocol;
 
-/** Registers instances through one interface. */
+/** A test client that registers service instances through one of the server's APIs. */
 interface InstanceRegistrar {
     /** Registers the only instance of a service, as healthy. */
     void register(String service) throws Exception;

@@ -40,7 +40,8 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
- * Tests that all interfaces share one registry: an instance registers, fails, recovers and deregisters in all of them.
+ * Tests that all of the server's APIs share one service registry: an instance registers, fails, recovers and
+ * deregisters in all of them.
  */
 @Timeout(60)
 class SharedRegistryTest {

@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The environment of a model test: an in-process server and two clients. One client has a reliable connection, and the
- * other's first endpoint is faulty.
+ * The environment of a model test: an in-process server and two clients. One client has a reliable connection. For the
+ * other client, the first endpoint in its list is faulty.
  */
 final class ModelEnvironment implements AutoCloseable {
     /** A long timeout, so that a busy machine does not cause a false violation. */

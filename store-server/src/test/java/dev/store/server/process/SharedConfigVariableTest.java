@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that {@code STORE_CONFIG} may name either the settings of a node or the contexts of the command line. */
+/**
+ * Tests that {@code STORE_CONFIG} may name either a node's settings file or the contexts file of the command-line
+ * client. The server ignores a contexts file.
+ */
 class SharedConfigVariableTest {
     private final ServerArguments command = ServerArguments.parse(List.of());
 

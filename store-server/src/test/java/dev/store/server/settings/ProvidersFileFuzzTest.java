@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that an error in the identity provider file stops the node with the line and the remedy, and never widens a
- * rule.
+ * Tests that an error in the identity provider file stops the node with a message that gives the line and the remedy. A
+ * damaged file must never yield a rule without conditions, which would match every caller.
  */
 class ProvidersFileFuzzTest {
     private static final String PROVIDER = "providers:\n- name: a\n  issuer: https://a.example\n  audience: store\n";

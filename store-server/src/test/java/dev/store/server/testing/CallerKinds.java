@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * The kinds of caller in the columns of {@link PermissionMatrix}. Each has a token of the same name, except the first, which
- * is anonymous.
+ * Creates the test callers, one for each column of {@link PermissionMatrix}. Each has a token of the same name, except
+ * the first, which is anonymous.
  */
 public final class CallerKinds {
     public static final String ANONYMOUS = "anonymous";

@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The lists in {@code src/test/resources/released}, which have one line for each item that a released commit offered.
- * With {@code -Dreleased.record}, the items of this build are added to a list. Do that once, when a commit is released.
+ * Compares this build with released versions, for compatibility tests. The lists in {@code src/test/resources/released}
+ * have one line for each item, such as a setting or a metric, that a released commit offered. With
+ * {@code -Dreleased.record}, the items of this build are added to a list. Do that once, when a commit is released.
  */
 public final class ReleasedLists {
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "released");

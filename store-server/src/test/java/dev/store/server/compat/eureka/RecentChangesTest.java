@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the delta of an in-memory registry, whose background thread never runs. */
+/**
+ * Tests Eureka's list of recent changes ({@code apps/delta}) on an in-memory registry. Background tasks never run in
+ * this test.
+ */
 class RecentChangesTest {
     private final NavigableMap<String, ResolvedService> services = new TreeMap<>();
     private final AtomicLong nanos = new AtomicLong();

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests which documents an application gets, and with which values. The differential tests confirm these results on the
- * real server.
+ * Tests which configuration documents a Spring application gets, and with which values. The differential tests confirm
+ * these results against the real Spring Cloud Config Server.
  */
 class ConfigLoaderTest {
     private static List<SpringDocument> load(String name, String content, String profiles) {

@@ -13,7 +13,7 @@ import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.testing.OneNode;
 import org.junit.jupiter.api.Test;
 
-/** Tests that clients share resources only if a canary release gives them the same policy. */
+/** Tests that xDS clients share cached resources only if a canary release gives them the same policy. */
 class CanaryClientsTest extends OneNode {
     private static final String ENTRY = "store.traffic/shop";
 

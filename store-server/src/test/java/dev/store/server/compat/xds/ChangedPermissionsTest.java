@@ -15,7 +15,7 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestAccessControl;
 import org.junit.jupiter.api.Test;
 
-/** Tests a change of permissions while a client is connected and its services stay the same. */
+/** Tests a change of permissions while an xDS client is connected and its services stay the same. */
 class ChangedPermissionsTest extends OneNode {
     private static int localities(DiscoveryResponse response) {
         return ScriptedClient.as(ClusterLoadAssignment.class, response.getResources(0))

@@ -16,7 +16,10 @@ import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestAccessControl;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a dump of an xDS client names only services that the caller may read, also in its cursor. */
+/**
+ * Tests that a dump of an xDS client names only services that the caller may read, and that the same holds for its
+ * pagination cursor.
+ */
 class DumpPermissionsTest extends OneNode {
     @Test
     void theCursorNamesNoHiddenService() throws Exception {

@@ -15,8 +15,8 @@ import dev.store.raft.v1.AccessUserRecord;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that unchecked requests and unpermitted data are denied, and that {@code observe} mode reports the same
- * denials.
+ * Tests that authorization fails closed. A request for which no permission was checked is denied, and so is a response
+ * with data that the caller may not read. The mode {@code observe} must report the same denials without enforcing them.
  */
 class FailClosedTest extends AuthorizedCallFixture {
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Canary rules and settings share one CIDR parser. */
+/** Tests the parsing of IP addresses and CIDR ranges. Canary rules and settings share one CIDR parser. */
 class CanaryAddressesTest {
     @ParameterizedTest
     @ValueSource(

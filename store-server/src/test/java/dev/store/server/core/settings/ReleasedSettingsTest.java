@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every released setting is still accepted with the same meaning. */
+/** Checks that every setting of a released version is still accepted with the same meaning. */
 class ReleasedSettingsTest {
     @Test
     void everyReleasedSettingIsStillReadInTheSameWay() {

@@ -20,7 +20,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fuzzes the settings parsers. Any input must be accepted, or rejected with the expected form, and quickly. */
+/**
+ * Fuzzes the settings parsers. Any input must be accepted, or rejected with a message that states the expected form.
+ * Neither may take long.
+ */
 class SettingsFuzzTest {
     @Test
     void filesAreTakenOrRefused(@TempDir Path directory) throws Exception {

@@ -24,6 +24,8 @@ final class FakeCollector implements AutoCloseable {
     final Set<String> authorizations = ConcurrentHashMap.newKeySet();
 
     /**
+     * A span that the collector has received.
+     *
      * @param member the member that sent the span
      */
     record Received(String member, Span span) {

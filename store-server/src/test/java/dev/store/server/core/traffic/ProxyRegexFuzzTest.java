@@ -8,7 +8,7 @@ import dev.store.server.testing.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Fuzzes the scanner of regular expressions. */
+/** Fuzzes the check of regular expressions against the limits of proxies. */
 class ProxyRegexFuzzTest {
     private static final List<String> SAMPLES = List.of(
             "/a/([]a-z[:digit:]\\]]{1,64}|\\p{Greek}\\x{41}){2,}", "^/a/b?(?i)\\Q(|\\E{3}[^\\pL]*?$", "/a/(?:b|c)+");

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests routing with combinations of policies that publication cannot rule out, or did not rule out in older versions.
+ * Tests routing with conflicting or unusual combinations of stored traffic policies. Validation at publication either
+ * cannot reject these combinations, or did not reject them in older versions.
  */
 class StoredPoliciesTest {
     private static TrafficPolicy policy(String service, String routes) {

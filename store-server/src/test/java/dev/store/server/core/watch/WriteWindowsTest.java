@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the allocation of write windows to watch streams. */
+/** Tests how many bytes each watch stream may buffer in its connection (its write window). */
 class WriteWindowsTest {
     private final WriteWindows writeAhead = new WriteWindows();
 

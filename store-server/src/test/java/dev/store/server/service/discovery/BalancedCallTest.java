@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests calls that are made through a balancer, which therefore sees their outcome. */
+/**
+ * Tests calls that are made through the Java client's load balancer. The balancer sees their outcome, and ejects an
+ * instance whose calls fail.
+ */
 @Timeout(60)
 class BalancedCallTest {
     @TempDir

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests two calls of one owner that share a queue position. */
+/** Tests two lock calls of the same owner that share one entry in the lock's wait queue. */
 @Timeout(120)
 class SharedQueuePositionTest {
     private static final String LOCK = "lock";

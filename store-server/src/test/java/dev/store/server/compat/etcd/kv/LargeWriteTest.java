@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a small request that would exceed the write limit on every member: a transaction that keeps many large values.
+ * Tests a small request that would make every member write more than the write size limit. The request is a transaction
+ * whose puts use {@code ignore_value}, and so rewrite many large stored values.
  */
 @Timeout(120)
 class LargeWriteTest {

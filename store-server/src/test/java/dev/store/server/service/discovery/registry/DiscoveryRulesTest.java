@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the pure functions of discovery: protection, removal rate, thresholds, check assignment and output throttling.
+ * Tests the pure functions of service discovery: the panic threshold, removal rate, check thresholds, check assignment
+ * and output throttling.
  */
 class DiscoveryRulesTest {
     @Test
