@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The RBAC roles that every cluster has. Apply depends on them, so their permissions may change only with a new feature
- * level.
+ * The RBAC roles that every cluster has. The state machine authorizes commands with them, so their permissions may
+ * change only with a new feature level (a version of the state machine's behavior).
  */
 public final class BuiltInRoles {
     /** May read keys, services, configuration and locks in all namespaces. */

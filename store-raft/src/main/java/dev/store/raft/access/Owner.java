@@ -7,10 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The creator of a lease, or the user of a client id in operation ids.
+ * The principal that owns a lease or a client id, with its roles. A lease belongs to the principal that granted it. A
+ * client id, which is part of the idempotency key of a write, belongs to the principal that uses it.
  *
- * <p>The roles are stored because they identify the team. They outlive the principal, for example when a token is replaced by one with
- * another name.
+ * <p>The roles are stored so that other principals with the same roles (the owner's team) can act for the owner. The
+ * roles outlive the principal, for example when a token is replaced by one with another name.
  *
  * @param principal empty for an anonymous caller
  * @param roles the names of the roles that the principal had at that time, sorted

@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * The permissions of one principal, with the methods that authorize an operation against them.
  *
- * <p>Apply stores the denial messages in the replicated state, so they must not change.
+ * <p>The state machine stores the denial messages in the replicated state, so they must not change.
  */
 public final class PermissionSet {
     /** All permissions. Internal jobs have them, and so does every caller while access control is not enforced. */

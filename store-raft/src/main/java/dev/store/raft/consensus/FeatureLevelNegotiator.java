@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the highest {@linkplain FeatureLevel feature level} that all voters and learners support, so that the leader
- * can stamp its entries with that level. A level that an entry has carried is permanent. Polling stops once the newest
- * level is in effect.
+ * can write that level into its log entries. A feature level is a version of the state machine's behavior, like etcd's
+ * cluster version. Once an entry has carried a level, the cluster never returns to a lower one. The leader polls the
+ * members until the newest level is in effect.
  */
 final class FeatureLevelNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelNegotiator.class);

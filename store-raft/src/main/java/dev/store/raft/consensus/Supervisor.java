@@ -13,9 +13,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shuts this member down and reports the reason when Ratis has stopped or the member was removed from the cluster. If
- * Ratis closed its Raft server for the group (a "division") and the process kept running, the member would keep its
- * place in the cluster without doing any work.
+ * Shuts this member down and reports the reason when Ratis has stopped or the member was removed from the cluster.
+ * Ratis can close the part of its server that runs the Raft group (in its terms, the "division") without exiting the
+ * process. The member would then keep its place in the cluster without doing any work.
  */
 final class Supervisor {
     /**

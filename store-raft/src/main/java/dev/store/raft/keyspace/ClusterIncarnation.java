@@ -5,7 +5,8 @@ import dev.store.raft.v1.Incarnation;
 import dev.store.raft.v1.LogBatch;
 
 /**
- * Identifies the cluster that a state has belonged to since it was last restored from a backup.
+ * Identifies the latest restore from a backup in the history of a state. Each restore starts a new "incarnation" of the
+ * cluster, with its own cluster id and first revision.
  *
  * @param clusterId the id of the restored cluster; empty if the state was never restored, or only by a version that did
  *     not record it

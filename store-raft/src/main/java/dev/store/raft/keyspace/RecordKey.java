@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the keys of internal records, relative to the record area of a namespace.
+ * Encodes and decodes the keys of internal records, in which Store keeps data such as service instances, configuration
+ * and lock queues. The keys are relative to a namespace's record area, a key range that is separate from the users'
+ * keys.
  *
  * <p>A key is the letter of its kind, then each part followed by a zero byte. Some kinds add an eight-byte big-endian
  * number. Parts contain no zero byte. So the records with the same leading parts form one key range, and no name is

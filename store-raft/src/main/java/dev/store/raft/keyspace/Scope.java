@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.Objects;
 
 /**
- * One area of one namespace. The keys of a command are relative to its scope.
+ * The key range in which a command operates: either the users' keys or Store's internal records (the two "areas") of
+ * one namespace. The keys of a command are relative to its scope.
  *
  * @param namespace a valid name, never empty
  * @param area {@link ScopedKey#USER_AREA} or {@link ScopedKey#RECORD_AREA}

@@ -5,7 +5,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Encodes and decodes scoped keys. A scoped key is a key prefixed with its namespace and area, and is the form that the
- * state machine and the watch hub use.
+ * state machine and the watch hub use. The area is one byte that separates the users' keys from Store's internal
+ * records.
  *
  * <p>The format is {@code <namespace> 0x00 <area> <key>}. A namespace never contains a zero byte. So the keys of one
  * area of one namespace form one contiguous range, and no ordinary range request can reach outside it.

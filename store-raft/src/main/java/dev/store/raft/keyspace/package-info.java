@@ -3,7 +3,7 @@
  * subpackages implement it.
  *
  * <p>Code here and in the subpackages must not use clocks, random numbers or unordered collections. The text of an
- * error that apply can return is stored in the replicated state, so it must not change.
+ * error that the state machine can return is stored in the replicated state, so it must not change.
  */
 @NullMarked
 package dev.store.raft.keyspace;

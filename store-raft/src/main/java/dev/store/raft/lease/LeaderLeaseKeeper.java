@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Under one leader, {@code ExpireLeases} is proposed only after the in-memory deadline. From then on the lease is
  *       <em>contested</em>: a keepalive is acknowledged only after a {@code RenewLeases} is applied. That command
- *       either precedes the expiry in the log, so that the expiry names an outdated epoch, or it finds the lease gone.
- *       A keepalive that began before the deadline holds back the expiry until it has finished.
+ *       either precedes the expiry in the log, so that the expiry names an outdated epoch (version) of the lease, or it
+ *       finds the lease gone. A keepalive that began before the deadline holds back the expiry until it has finished.
  *   <li>Across a leader change, a lease that was kept alive gets its full TTL from the moment the new leader starts.
  *       That moment is later than the leadership confirmation behind any keepalive that the old leader acknowledged. A
- *       lease with a checkpointed deadline keeps its remaining time by the lease clock, which advances only while there
- *       is a leader.
- *   <li>Commands and clock stamps carry the term in which they were created, and have no effect in an entry of another
- *       term. So an expiry that a leader proposed before it was deposed cannot remove a lease that it renews after it
- *       is elected again.
+ *       lease with a checkpointed deadline keeps its remaining time by the lease clock, a replicated clock that
+ *       advances only while there is a leader.
+ *   <li>Commands and the timestamps for the lease clock carry the term in which they were created, and have no effect
+ *       in an entry of another term. So an expiry that a leader proposed before it was deposed cannot remove a lease
+ *       that it renews after it is elected again.
  * </ul>
  */
 public final class LeaderLeaseKeeper implements LeaseKeeper {

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads data for watchers that are not live (etcd's unsynced watchers): a page of the initial snapshot, of the ring of
- * recent revisions, or of the history. Each task reads one page for one watcher, and is queued behind the other
- * watchers' tasks, so that none starves.
+ * Reads data for watchers that are not up to date (etcd's unsynced watchers). A page comes from the watcher's initial
+ * snapshot, from the in-memory ring buffer of recent revisions, or from the history. Each task reads one page for one
+ * watcher, and is queued behind the other watchers' tasks, so that none starves.
  */
 final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The events of one revision that match one {@link Interest}. All watchers with that interest share this object. */
+/**
+ * The events of one revision that match one {@link Interest}, which is a watcher's key range, filters and encoding. All
+ * watchers with that interest share this object.
+ */
 final class Delivery implements Buffered {
     private static final int METADATA_BYTES = 64;
 

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * The state and the buffer of one watcher in the hub.
  *
  * <p>It moves from SNAPSHOT to CATCHING_UP to LIVE. It returns from LIVE to CATCHING_UP when its buffer overflows or
- * the keyspace is replaced. While it is LIVE, the dispatcher adds every event. Otherwise events are added by a
- * <em>fill</em>, which is a read of one page from {@link #next} onward. At most one fill is in flight, and a fill
- * starts only when the buffer has room. Only the dispatcher makes a watcher LIVE, and only between two revisions. That
- * is why no event can be lost between the history and the live path.
+ * the keyspace is replaced. A LIVE watcher is up to date, like a synced watcher in etcd, and the hub's dispatcher
+ * thread adds every event. Otherwise events are added by a <em>fill</em>, which is a read of one page from
+ * {@link #next} onward. At most one fill is in flight, and a fill starts only when the buffer has room. Only the
+ * dispatcher makes a watcher LIVE, and only between two revisions. That is why no event can be lost between the history
+ * and the live path.
  */
 final class HubWatcher implements Watcher {
     enum Phase {

@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topics that match a change, with a hash map for single keys and an interval tree for ranges. The cost of a
- * change thus grows with the number of matching watchers, not with the total number. Used only by the dispatcher.
+ * An index that finds the groups of watchers that match a change. It uses a hash map for single keys and an interval
+ * tree for ranges. The cost of a change thus grows with the number of matching watchers, not with the total number.
+ * Used only by the watch hub's dispatcher thread.
  */
 final class InterestIndex {
     private final Map<Interest, WatcherGroup> topics = new HashMap<>();

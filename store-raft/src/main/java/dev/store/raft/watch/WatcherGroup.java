@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A group of live watchers with the same {@link Interest}, like etcd's watcher group. Used only by the dispatcher. */
+/**
+ * A group of up-to-date watchers with the same key range, filters and encoding (their {@link Interest}), like etcd's
+ * watcher group. Used only by the watch hub's dispatcher thread.
+ */
 final class WatcherGroup {
     private final Interest interest;
     private final List<HubWatcher> members = new ArrayList<>(1);

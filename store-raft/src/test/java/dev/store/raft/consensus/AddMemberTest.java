@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Adding a learner and promoting it, also when it is slow, dead or unreachable. */
+/** Tests adding a learner and promoting it, also when it is slow, dead or unreachable. */
 @Timeout(90)
 class AddMemberTest {
     @TempDir

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that starts with an empty data directory and the list of founding members. */
+/** Tests a node that starts with an empty data directory and the list of founding members. */
 @Timeout(120)
 class EmptyStartTest {
     @TempDir

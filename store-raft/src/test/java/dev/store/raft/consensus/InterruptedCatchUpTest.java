@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failures and late messages while a new member catches up. */
+/** Tests failures and late messages while a new member catches up. */
 @Timeout(120)
 class InterruptedCatchUpTest {
     private Cluster cluster;

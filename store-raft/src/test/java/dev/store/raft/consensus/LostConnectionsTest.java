@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections between members that break or stop carrying data, with a proxy in front of each Raft port. */
+/** Tests connections between members that break or stop carrying data, with a proxy in front of each Raft port. */
 @Timeout(90)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LostConnectionsTest {

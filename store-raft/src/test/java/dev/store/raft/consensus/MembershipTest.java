@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Removing and replacing members, and transferring leadership. */
+/** Tests removing and replacing members, and transferring leadership. */
 @Timeout(90)
 class MembershipTest {
     @TempDir

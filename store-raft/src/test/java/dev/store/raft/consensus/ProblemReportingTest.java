@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member reports what is wrong, and what to do about it. */
+/** Tests that a member reports what is wrong, and what to do about it. */
 @Timeout(90)
 class ProblemReportingTest {
     @TempDir

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moving members to new addresses. A member is identified by its data directory, not by its address. */
+/** Tests moving members to new addresses. A member is identified by its data directory, not by its address. */
 @Timeout(90)
 class RelocationTest {
     @TempDir

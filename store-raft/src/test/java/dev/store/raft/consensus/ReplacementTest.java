@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replacing a member whose disk is lost, with interruptions. */
+/** Tests replacing a member whose disk is lost, also when the replacement is interrupted. */
 @Timeout(120)
 class ReplacementTest {
     @TempDir

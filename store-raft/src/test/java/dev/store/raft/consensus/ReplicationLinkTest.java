@@ -20,7 +20,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replication moves between links and gRPC without losing an entry or the leader. Each Raft port is behind a proxy. */
+/**
+ * Tests that replication switches between gRPC and replication links (direct connections without gRPC) without losing
+ * an entry or the leader. Each Raft port is behind a proxy.
+ */
 @Timeout(90)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReplicationLinkTest {

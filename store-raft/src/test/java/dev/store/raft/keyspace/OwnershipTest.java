@@ -26,7 +26,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases, Consul sessions and operation ids belong to the team that created them. */
+/**
+ * Tests that leases, Consul sessions and operation ids belong to the team that created them. A team consists of the
+ * principals that have the same roles.
+ */
 class OwnershipTest {
     private static final String DENIED = "PERMISSION_DENIED";
     private static final String SESSION = ".consul/session/1";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that compacted data also leaves the files when there are few rows but many bytes. */
+/** Tests that compaction frees disk space even if it deletes only a few rows with large values. */
 class ReclaimTest {
     private static final int VALUES = 120;
     private static final int VALUE_BYTES = 400_000;

@@ -27,7 +27,10 @@ import dev.store.raft.v1.GrantLease;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Commands over the record area, and leases that are granted together with a transaction. */
+/**
+ * Tests commands on Store's internal records, which are separate from the users' keys. Also tests leases that are
+ * granted together with a transaction.
+ */
 class RecordsTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 

@@ -30,7 +30,7 @@ import dev.store.raft.v1.CommandResult;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Puts whose key ends with the revision of their transaction. */
+/** Tests puts whose key ends with the revision of their transaction. */
 class SequentialPutTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The hub on real threads, fed by a real keyspace. */
+/** Tests the watch hub on real threads, fed by a real keyspace. */
 class WatchThreadsTest {
     private static final int REVISIONS = 3_000;
     private static final int WATCHERS = 12;

@@ -4,11 +4,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The ids of members in the Raft log.
+ * Creates and parses the ids that identify members in the Raft configuration.
  *
  * <p>A name can be reused, for a node with an empty directory that replaces one whose disk was lost. But votes and
  * acknowledged entries belong to a data directory. So each joining node gets a unique id: its name plus a random
- * suffix. The id of a founding member, or of a member that joined under a version without such ids, is just its name.
+ * suffix. The id of a founding member (one of the cluster's initial members), or of a member that joined under a
+ * version without such ids, is just its name.
  */
 public final class RaftIds {
     private static final char MARK = '~';

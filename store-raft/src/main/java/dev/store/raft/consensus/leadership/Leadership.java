@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether this member is the leader, meaning that it was elected and has applied all entries of earlier terms.
- * Ratis reports the gain and the loss of leadership on different threads. A loss that is reported before its gain is
- * detected by the term.
+ * Ratis reports the gain and the loss of leadership on different threads. A loss may therefore be reported before the
+ * corresponding gain. {@code PeriodicWork} detects that case by checking whether this member still leads the recorded
+ * term.
  */
 public final class Leadership {
     /** A term in which this member is the leader. */

@@ -8,8 +8,8 @@ import org.apache.ratis.util.AwaitToRun;
 /**
  * Stops the Ratis thread that evicts log segments from memory, to avoid a deadlock at shutdown. Ratis 3.3.0 joins that
  * thread while it holds the log's write lock, which the thread may be waiting for (SegmentedRaftLog.close). Each new
- * term starts a segment and so wakes the thread. A member that stops just after the leader would therefore never close
- * its files.
+ * term starts a new segment file, which wakes the thread. A member that is stopped just after the leader sees a new
+ * term at that moment, so it would deadlock and never close its files.
  */
 public final class CacheEviction {
     private CacheEviction() {}

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
-/** Tracks the log entries that lagging followers still need from this leader, so that they are not purged. */
+/**
+ * Tracks the log entries that lagging followers still need from this leader, so that log compaction does not delete
+ * them.
+ */
 public final class FollowerLogNeeds {
     /** The index for a follower that needs no entries or is unresponsive. */
     public static final long NOTHING = Long.MAX_VALUE;

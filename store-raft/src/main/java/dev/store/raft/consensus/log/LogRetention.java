@@ -10,9 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decides how far the log is purged after a snapshot. Ratis counts only entries, and 10,000 entries may be gigabytes.
- * Ratis also does not know that a follower that has just received a snapshot needs the log from there on. Without those
- * entries, the follower would get one snapshot after another.
+ * Decides how much of the Raft log is deleted ("purged", in Ratis' terms) after a snapshot. Ratis measures the log only
+ * by its number of entries, and 10,000 entries may be gigabytes. Ratis also does not know that a follower that has just
+ * received a snapshot needs the log from there on. Without those entries, the follower would get one snapshot after
+ * another.
  */
 public final class LogRetention {
     private static final long NONE = -1;

@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/** Performs the extra syncs that must precede a sync of log entries, or a vote. */
+/**
+ * Makes the Raft log's metadata durable where Ratis does not. Before log entries are synced, this class updates the
+ * {@code SyncMarkerFile} and syncs the log directory. Before a vote is sent, it syncs the log directory.
+ */
 public final class LogSyncs {
     private final LogDirectorySync directorySync;
     private final SyncMarkerFile marker;

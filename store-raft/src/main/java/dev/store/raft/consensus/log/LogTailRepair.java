@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs a torn write at the end of the open log segment, before Ratis reads it. Both of Ratis' own corruption
- * policies are wrong after a power loss. One refuses a partly written record, which is harmless. The other silently
- * drops everything after any damage, which may include acknowledged entries.
+ * Repairs a torn write at the end of the open log segment (the log file that is being appended to), before Ratis reads
+ * it. Ratis has two policies for a corrupt log, and both are wrong after a power loss. One refuses to open a log with a
+ * partly written record, although such a record is harmless. The other silently drops everything after any damage,
+ * which may include acknowledged entries.
  *
  * <p>An invalid record is truncated if no valid record follows it: it was being written when the power failed, so it
  * was never acknowledged. If a valid record follows, the damage is in the middle of entries that may be acknowledged,

@@ -26,12 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other members whether a node that starts with an empty data directory and a list of founding members has
- * lost its disk. If so, the node takes a new id and joins as a replacement.
+ * Finds out whether a node with an empty data directory is founding a cluster or has lost its disk. A node that is
+ * configured with the list of founding members (the cluster's initial members) looks the same in both cases, so it asks
+ * the other members. If it has lost its disk, the node takes a new id and joins as a replacement.
  *
  * <p>The first round of requests runs before Ratis starts. If it decides nothing, as for the first node of a new
- * cluster, the node starts with a closed {@link FounderGuard} and keeps asking. Ratis cannot change the id of a running
- * server, so a later decision for a replacement restarts the replica.
+ * cluster, the node starts with its Raft traffic blocked by {@link FounderGuard}, and keeps asking. Ratis cannot change
+ * the id of a running server, so a later decision for a replacement restarts the replica.
  */
 public final class EmptyStart {
     private static final Logger LOG = LoggerFactory.getLogger(EmptyStart.class);

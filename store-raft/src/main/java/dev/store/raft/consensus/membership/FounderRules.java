@@ -12,14 +12,16 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Decides whether a node with an empty data directory may use the id of a founding member. ADR 0018 explains the rules.
+ * Decides whether a node with an empty data directory may use the id of a founding member (one of the cluster's initial
+ * members). ADR 0018 gives the full reasoning.
  *
- * <p>Joining under a new id is always safe. Keeping the id is safe only if no vote or acknowledgement of an earlier directory
- * can still matter, which is the case in two situations:
+ * <p>Joining under a new id is always safe. Keeping the id is safe only if no vote or acknowledgement of an earlier
+ * data directory of this member can still matter, which is the case in two situations:
  *
  * <ul>
  *   <li>No earlier leader has written anything, and the current leader has never received an acknowledgement from this
- *       member. Enough other members must confirm the term that no majority can have elected a later leader.
+ *       member. The other members that confirm the current term must be so many that no majority can have elected a
+ *       later leader.
  *   <li>The cluster has two voters. The other voter then has every committed entry.
  * </ul>
  */

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file in the data directory with this member's last known good addresses, from its settings and from the Raft
- * configuration. The two may differ permanently, because the operator types an address when adding a member. If either
- * changes, the member was moved.
+ * configuration. The two sources may differ permanently, because the configuration holds the address that the operator
+ * typed when adding the member. If either source no longer matches this file, the member was moved.
  *
  * @param set the addresses in the settings
  * @param listed the addresses in the configuration

@@ -32,12 +32,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes the Raft configuration on the leader, one change at a time.
  *
- * <p>A change that adds a member starts with a {@link Staging} phase, which can take minutes. It is aborted if the new member
- * stops responding. A replacement is also aborted in favor of any other change; {@link MemberReplacer} starts it again.
+ * <p>A change that adds a member starts with a {@link Staging} phase, which can take minutes. It is aborted if the new
+ * member stops responding. The replacement of a member that lost its disk is also aborted in favor of any other change;
+ * {@link MemberReplacer} starts it again.
  *
  * <p>Ratis 3.3.0 may give up on a new member that has not responded for three election timeouts
- * (LeaderStateImpl.checkProgress). On a busy machine a process needs longer for its first response, so the change is retried
- * if the node is alive.
+ * (LeaderStateImpl.checkProgress). On a busy machine a process needs longer for its first response, so the change is
+ * retried if the node is alive.
  */
 final class Reconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);

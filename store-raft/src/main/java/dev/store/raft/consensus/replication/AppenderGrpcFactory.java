@@ -22,7 +22,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Ratis gRPC factory that registers its appenders with {@link Appenders}, and adds {@link DurableVotes} and a
+ * The factory from which Ratis gets its gRPC server and its log appenders. An appender is the leader's replication loop
+ * for one follower. This factory registers each appender with {@link Appenders}, and adds {@link DurableVotes} and a
  * {@link GuardedServer} to the Raft port.
  */
 final class AppenderGrpcFactory extends GrpcFactory {

@@ -5,8 +5,9 @@ import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 
 /**
- * The Ratis RPC type for gRPC with Store's own appenders (see {@link Appenders}). It is public and has a no-argument
- * constructor because Ratis instantiates it by name.
+ * The transport plug-in ("RPC type") that makes Ratis use gRPC with Store's own log appenders. An appender is the
+ * leader's replication loop for one follower (see {@link Appenders}). It is public and has a no-argument constructor
+ * because Ratis instantiates it by name.
  */
 public final class AppenderRpcType implements RpcType {
     /** Called by Ratis through reflection. */

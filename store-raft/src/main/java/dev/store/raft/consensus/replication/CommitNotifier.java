@@ -11,7 +11,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Sends the latest commit index to the followers that have no replication link.
+ * Sends the latest commit index to the followers that the leader replicates to over gRPC. Followers with a replication
+ * link (Store's direct connection without gRPC) get the index over that link instead.
  *
  * <p>A follower learns the commit index from the leader's next request. While writes continue, that is the next entry.
  * After the last write, Ratis waits for the next heartbeat, up to half an election timeout later, and until then

@@ -11,9 +11,9 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log appender that Store installs in Ratis for each follower. While the follower is up to date, a
- * {@link LinkSender} sends the entries, and Ratis' replication loop sends only heartbeats. At all other times Ratis
- * sends the entries over gRPC.
+ * The log appender (the leader's replication loop) that Store installs in Ratis for each follower. While the follower
+ * is up to date, a {@link LinkSender} sends the entries over a direct connection without gRPC, and Ratis' replication
+ * loop sends only heartbeats. At all other times Ratis sends the entries over gRPC.
  */
 final class LinkAppender extends ResendingAppender {
     private final LinkSender sender;

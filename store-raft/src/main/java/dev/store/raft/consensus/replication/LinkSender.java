@@ -19,15 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends new entries and commit indexes to one follower over a replication link, on the link's event loop (ADR 0029).
+ * Sends new entries and commit indexes to one follower over a replication link, on the link's event loop (ADR 0029). A
+ * replication link is a connection to the follower's Raft port that carries AppendEntries messages without gRPC.
  *
- * <p>It handles only the common case. It becomes active when the follower has acknowledged everything that Ratis has
- * sent. On any failure, timeout or backlog it closes the link and sets the next index back to the first unacknowledged
- * entry, and Ratis continues from there over gRPC.
+ * <p>This class handles only the common case. It becomes active when the follower has acknowledged everything that
+ * Ratis has sent. On any failure, timeout or backlog it closes the link and sets the next index back to the first
+ * unacknowledged entry, and Ratis continues from there over gRPC.
  *
- * <p>Safety does not depend on this switch. The requests are ordinary AppendEntries requests of this leader's term, and
- * the follower checks them as it checks those from gRPC. The match index rises only with a successful reply, which the
- * follower sends after its sync. A wrong next index can only make the follower reject a request or skip a duplicate.
+ * <p>Safety does not depend on the switch between the link and gRPC. The requests are ordinary AppendEntries requests
+ * of this leader's term, and the follower checks them as it checks those from gRPC. The match index rises only with a
+ * successful reply, which the follower sends after its sync. A wrong next index can only make the follower reject a
+ * request or skip a duplicate.
  *
  * <p>Ratis calls {@link #wake} and the queries with its own locks held, so they take no lock.
  */

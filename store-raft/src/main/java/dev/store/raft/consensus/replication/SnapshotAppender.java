@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An appender that sends snapshots in chunks ({@link SnapshotChunks}), and pins each snapshot until its transfer is
- * over. It also logs the result, because Ratis' own log messages about it are suppressed.
+ * A log appender (the leader's replication loop for one follower) that sends snapshots in chunks
+ * ({@link SnapshotChunks}). It keeps each snapshot from being deleted until its transfer is over. It also logs the
+ * result, because Ratis' own log messages about it are suppressed.
  */
 class SnapshotAppender extends WakeOnDemandAppender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAppender.class);

@@ -7,7 +7,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * A log appender whose thread is woken only when it has something to send.
+ * A log appender (the leader's replication loop for one follower) whose thread is woken only when it has something to
+ * send.
  *
  * <p>Ratis 3.3.0 wakes the appenders of all followers on each reply from any follower, and on each advance of the
  * commit index ({@code LeaderStateImpl.commitIndexChanged}, {@code updateCommit}). That causes about six wakeups for an

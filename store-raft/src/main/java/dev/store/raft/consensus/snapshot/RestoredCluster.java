@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Starts a new incarnation of a cluster that was restored from a backup. Clients, watchers and resources that check
- * fencing tokens may have survived the restore, and know revisions that are not in the backup. So before any write or
- * linearizable read, the first leader raises the revision above all revisions that can have been issued.
+ * Raises the revision of a cluster that was restored from a backup, like etcd's {@code --bump-revision}. This starts a
+ * new "incarnation" of the cluster. Clients, watchers and resources that check fencing tokens may have survived the
+ * restore, and know revisions that are not in the backup. So before any write or linearizable read, the first leader
+ * raises the revision above all revisions that can have been issued.
  *
- * <p>Each founding member has a marker file, because any of them may be elected. The jump itself is a log entry, so all
- * members reach the same revision regardless of their clocks.
+ * <p>Each initial member of the restored cluster has a marker file that records the restore, because any of them may be
+ * elected. The increase itself is a log entry, so all members reach the same revision regardless of their clocks.
  */
 public final class RestoredCluster {
     /** The marker file in the data directory of a restored member. It is never deleted. */

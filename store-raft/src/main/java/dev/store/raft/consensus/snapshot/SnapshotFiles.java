@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Tells the state files in a snapshot directory from its metadata files, and copies the former. */
+/** Distinguishes the files that hold a snapshot's data from its metadata files, and copies the data files. */
 final class SnapshotFiles {
     /** The marker file that is written last, when the snapshot is complete and on disk. */
     static final String COMPLETE = "COMPLETE";

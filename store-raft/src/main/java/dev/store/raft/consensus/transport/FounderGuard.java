@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Blocks Raft messages while a node with an empty data directory does not know whether it is founding a cluster or has
  * lost its disk.
  *
- * <p>While closed, it admits only the first election of a cluster: vote requests of candidates with an empty log. It
- * opens when the winner of such an election sends entries. That leader was elected while this process was running, and
- * only by members without a log, so an earlier data directory cannot have acknowledged anything to it.
+ * <p>While the guard is blocking ("closed"), it admits only the messages of a cluster's first election: vote requests
+ * of candidates with an empty log. It stops blocking when the winner of such an election sends entries. That leader was
+ * elected while this process was running, and only by members without a log, so an earlier data directory cannot have
+ * acknowledged anything to it.
  */
 public final class FounderGuard {
     private static final int MAX_CANDIDATES = 64;

@@ -3,7 +3,10 @@ package dev.store.raft.consensus.transport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
-/** The leader's end of an open replication link; see {@link LinkProtocol}. No method blocks. */
+/**
+ * The leader's end of an open replication link, which is a connection to a follower that carries AppendEntries messages
+ * without gRPC; see {@link LinkProtocol}. No method blocks.
+ */
 public interface Link {
     /** Sends a request. A failure closes the link. */
     void send(AppendEntriesRequestProto request);

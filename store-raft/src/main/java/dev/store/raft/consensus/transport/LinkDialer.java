@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens replication links to followers. All links of a member share one event loop, which also runs {@link #execute}'s tasks. */
+/**
+ * Opens replication links, which are connections to followers that carry AppendEntries messages without gRPC. All links
+ * of a member share one event loop, which also runs {@link #execute}'s tasks.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // Error Prone does not recognize the futures of the relocated Netty.
 public final class LinkDialer implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkDialer.class);

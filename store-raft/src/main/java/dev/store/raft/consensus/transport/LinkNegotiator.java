@@ -18,9 +18,12 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the Raft port accept replication links beside gRPC. The first bytes of a connection decide. gRPC goes on counting a link as a
- * connection whose handshake has not finished, and closes it when the port closes. Its handshake timeout must therefore be off, and this
- * class applies one instead.
+ * A protocol negotiator that lets the Raft port accept both gRPC and replication links, which carry AppendEntries
+ * messages without gRPC. The first bytes of a connection decide which protocol it uses.
+ *
+ * <p>The gRPC server treats a link as a connection whose handshake never finishes, and closes it when the port closes.
+ * The server's handshake timeout would close links too, so it must be off, and this class applies its own timeout
+ * instead.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Error Prone does not recognize the futures of the relocated Netty.
 final class LinkNegotiator implements ProtocolNegotiator {

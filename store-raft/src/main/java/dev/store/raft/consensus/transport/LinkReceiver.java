@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The follower's end of a replication link. It passes requests to the same guarded server as gRPC does. Anything other than a success
- * closes the link: the leader then repeats its request over gRPC, where Ratis handles every case.
+ * The follower's end of a replication link, which is a connection that carries AppendEntries messages without gRPC. It
+ * passes requests to the same {@code GuardedServer} as gRPC does. Any result other than a success closes the link. The
+ * leader then repeats its request over gRPC, where Ratis handles every case.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Error Prone does not recognize the futures of the relocated Netty.
 final class LinkReceiver extends SimpleChannelInboundHandler<ByteBuf> {

@@ -9,14 +9,14 @@ import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwarding
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
 /**
- * Delivers the reply to a part of a snapshot only after the leader has recorded that part as pending.
+ * Delivers the reply to a part (chunk) of a snapshot only after the leader has recorded that part as awaiting a reply.
  *
- * <p>Ratis 3.3.0 sends a part first and records it afterwards ({@code GrpcLogAppender.installSnapshot}). A reply that arrives
- * in between fails the call, and the transfer starts again from the first byte. On a busy machine, a snapshot of thousands
- * of parts may never complete.
+ * <p>Ratis 3.3.0 sends a part first and records it afterwards ({@code GrpcLogAppender.installSnapshot}). A reply that
+ * arrives in between fails the call, and the transfer starts again from the first byte. On a busy machine, a snapshot
+ * of thousands of parts may never complete.
  *
- * <p>The sending thread records a part before it sends the next one or closes the stream. The call therefore uses gRPC's
- * flow control to stay one reply behind the requests until the stream is closed.
+ * <p>The sending thread records a part before it sends the next one or closes the stream. The call therefore uses
+ * gRPC's flow control to stay one reply behind the requests until the stream is closed.
  */
 final class SnapshotReplyOrder implements ClientInterceptor {
     private static final String INSTALL =

@@ -4,11 +4,11 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Keeps a late part of a snapshot from undoing membership changes.
+ * Keeps a part (chunk) of a snapshot that arrives late from undoing membership changes.
  *
- * <p>Each part carries the sender's configuration. Ratis 3.3.0 applies it and discards all later configurations, even if it
- * rejects the part itself ({@code SnapshotInstallationHandler.installSnapshotImpl}). A part from a deposed leader, or from a
- * transfer that the follower no longer needs, would leave the follower with an old list of members.
+ * <p>Each part carries the sender's configuration. Ratis 3.3.0 applies it and discards all later configurations, even
+ * if it rejects the part itself ({@code SnapshotInstallationHandler.installSnapshotImpl}). A part from a deposed
+ * leader, or from a transfer that the follower no longer needs, would leave the follower with an old list of members.
  */
 final class StaleSnapshotChunks {
     private StaleSnapshotChunks() {}

@@ -10,7 +10,7 @@ import dev.store.raft.keyspace.FeatureLevel;
  * every member, and again whenever the entry is replayed. A single oversized command would therefore put all members
  * into a crash loop.
  *
- * <p>The limits affect the result of apply, so changing one requires a new {@link FeatureLevel}.
+ * <p>The limits affect the result of applying an entry, so changing one requires a new {@link FeatureLevel}.
  */
 public final class EntryBudget {
     /** The maximum number of changed keys. */

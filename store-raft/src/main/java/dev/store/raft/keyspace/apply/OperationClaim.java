@@ -10,11 +10,12 @@ import dev.store.raft.v1.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operation id under which the result of a command is stored for deduplication, and the owner of that id.
+ * The operation id under which the result of a command is stored for deduplication, and the owner of that id. An
+ * operation id is the idempotency key of a write: a client id and a sequence number.
  *
  * <p>A client id belongs to the principal that used it first. While access control is enforced, another principal that
- * names the same client id gets a private one, derived from both. Neither sees the other's responses or moves the
- * other's acknowledged sequence number, and each keeps exactly-once semantics.
+ * names the same client id gets a private one, derived from both. Neither principal sees the other's responses or moves
+ * the other's acknowledged sequence number, and each keeps exactly-once semantics.
  *
  * @param owner null leaves the owner of the client id as it is
  */

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides what one caller may do with leases. The state machine uses it for revocations and attachments, and the member that receives
- * a keepalive uses it for renewals. The rules are explained in docs/adr/0026.
+ * Authorizes the lease operations of one caller. The state machine uses it for revocations and attachments, and the
+ * member that receives a keepalive uses it for renewals. The decision depends on the lease's owner and on the keys that
+ * are attached to the lease; see docs/adr/0026.
  */
 public final class LeaseAccess {
     private final AccessTable table;

@@ -13,8 +13,8 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 
 /**
- * Authorizes key-value requests before they are proposed. The keys that a lease operation affects are checked only at
- * apply.
+ * Authorizes key-value requests before they are proposed. The keys that a lease operation affects are checked only when
+ * the command is applied.
  */
 public final class RequestAuthorizer {
     private RequestAuthorizer() {}

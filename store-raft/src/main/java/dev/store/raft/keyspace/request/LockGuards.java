@@ -21,9 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which entries hold a lock, from its queue alone, and checks the fencing tokens that a write requires. An
- * exclusive entry holds the lock if no entry precedes it. A shared entry holds it if no exclusive entry precedes it. An
- * entry of a semaphore with N permits holds it if fewer than N entries precede it.
+ * Decides which entries of a lock's wait queue hold the lock, using only that queue, and checks the fencing tokens that
+ * a write requires. An exclusive entry holds the lock if no entry precedes it. A shared entry holds it if no exclusive
+ * entry precedes it. An entry of a semaphore with N permits holds it if fewer than N entries precede it.
  */
 public final class LockGuards {
     private LockGuards() {}

@@ -18,14 +18,14 @@ import dev.store.raft.keyspace.ScopedKey;
 import java.util.List;
 
 /**
- * Validates requests against {@link Limits} before anything is proposed or read, and converts keys to their scoped
- * form.
+ * Validates requests against {@link Limits} before anything is proposed or read, and converts keys to their scoped form
+ * (prefixed with the namespace, see {@code ScopedKey}).
  *
  * <p>Every method throws a {@link StoreException} that names the invalid field, its value and what was expected.
  * {@link TxnRequests} validates transactions.
  *
- * <p>Apply also calls {@code key}, {@code range}, {@code grant} and {@code leaseId}. Their error messages can become
- * part of the replicated state, so they must not change.
+ * <p>The state machine also calls {@code key}, {@code range}, {@code grant} and {@code leaseId}. Their error messages
+ * can become part of the replicated state, so they must not change.
  */
 public final class Requests {
     private Requests() {}

@@ -14,7 +14,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 
-/** Tests orders of events that are too rare to produce with a real log. {@code LostConnectionsTest} uses a real one. */
+/**
+ * Tests {@code DurableAppends} with a scripted follower, for orders of events that are too rare to produce with a real
+ * log. {@code LostConnectionsTest} uses a real log.
+ */
 class DurableAppendsTest {
     private final ScriptedFollower follower = new ScriptedFollower();
     private final DurableAppends appends = new DurableAppends(follower);

@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter
 import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
-/** The follower's end of a link, fed with bytes. */
+/** Tests the follower's end of a replication link (AppendEntries without gRPC) by feeding it raw bytes. */
 class LinkProtocolTest {
     private static final AppendEntriesRequestProto COMMIT = AppendEntriesRequestProto.newBuilder()
             .setServerRequest(RaftRpcRequestProto.newBuilder().setCallId(1))

@@ -45,7 +45,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands are authorized against the permissions at their position in the log. */
+/** Tests that commands are authorized against the permissions at their position in the log. */
 class AccessCheckTest {
     private static final ByteString HASH = bytes("0123456789abcdef0123456789abcdef");
 
