@@ -60,7 +60,10 @@ final class ConsulFields {
         return metadata;
     }
 
-    /** The details of a node without a record are stored with its instances. */
+    /**
+     * The node record of an instance, or else the instance itself, which stores the details of a node that has no
+     * record.
+     */
     private static Instance describingNode(InstanceState state) {
         return state.hasNode() ? state.getNode().getInstance() : state.getInstance();
     }

@@ -27,7 +27,10 @@ public final class DnsModule implements ServerModule {
     private final DnsMetrics metrics = new DnsMetrics();
     private final HostLookups hosts = new HostLookups(InetAddress::getAllByName);
 
-    /** Queries wait for this thread. The node's background thread would not do: it can wait minutes for a compaction. */
+    /**
+     * The thread for background work that queries wait for. The node's shared background thread is unsuitable, because
+     * a compaction can block it for minutes.
+     */
     private final ExecutorService thread = Executors.newSingleThreadExecutor(new NamedThreads("store-dns"));
 
     private volatile @Nullable DnsPort port;

@@ -17,7 +17,7 @@ import org.xbill.DNS.Type;
  */
 record DnsQuery(
         Caller caller, InetAddress local, DnsResponseBuilder reply, List<Name> path, int type, boolean additional) {
-    /** As in Consul. */
+    /** The limit on the length of a chain of CNAME records, as in Consul. */
     private static final int MAX_ALIASES = 3;
 
     DnsQuery(Caller caller, InetAddress local, DnsResponseBuilder reply, int type) {

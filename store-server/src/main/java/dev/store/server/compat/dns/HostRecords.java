@@ -138,7 +138,10 @@ final class HostRecords {
         return instance.getWeight() == 0 ? Instances.DEFAULT_WEIGHT : instance.getWeight();
     }
 
-    /** All records of a reply share one scale: Consul's if it registered all instances, or if Store's needs more than 16 bits. */
+    /**
+     * The divisor that puts all SRV weights of a reply on one scale. Consul's scale is used if all instances were
+     * registered through Consul's API, or if a weight on Store's scale needs more than 16 bits.
+     */
     private static int weightDivisor(List<InstanceState> instances) {
         boolean consulScale = instances.stream().allMatch(ConsulFields::isFromConsul)
                 || instances.stream().anyMatch(state -> weight(state) > MAX_SRV_WEIGHT);

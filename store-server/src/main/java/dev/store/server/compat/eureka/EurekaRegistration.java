@@ -20,7 +20,7 @@ final class EurekaRegistration {
     static final String AMAZON = "Amazon";
     static final String AMAZON_CLASS = "com.netflix.appinfo.AmazonInfo";
 
-    /** Eureka's Java client cannot read a registry that has any other name. */
+    /** The allowed datacenter names. Eureka's Java client cannot read a registry that contains any other name. */
     static final Set<String> DATACENTERS = Set.of("MyOwn", AMAZON, "Netflix");
 
     static final long RENEWAL_SECONDS = 30;
@@ -102,7 +102,10 @@ final class EurekaRegistration {
         return StatusState.first(reported, override == EurekaStatus.UNKNOWN ? null : override);
     }
 
-    /** Eureka's clients see its default numbers too. Other interfaces see only enabled ports that the client named. */
+    /**
+     * Translates one port field. Eureka's clients see the default port number if the registration has none. Clients of
+     * other APIs see only the enabled ports that the registration named.
+     */
     private static void addPort(Instance.Builder instance, JsonNode form, String field, boolean secure) {
         JsonNode port = form.path(field);
         JsonNode flag = port.path("@enabled");

@@ -294,7 +294,10 @@ final class EurekaWrites {
         return earlier.isEmpty() ? 0 : earlier.get(0).state().getModRevision();
     }
 
-    /** If the instance has changed since it was read, the write that follows fails on its revision. */
+    /**
+     * The stored registration of an instance. If the instance has changed since it was read, the following write fails
+     * its revision check.
+     */
     private Instance registered(EurekaInstance target) {
         ResolvedInstance stored = applications.stored(target.ref());
         return stored == null ? target.instance() : stored.registered();

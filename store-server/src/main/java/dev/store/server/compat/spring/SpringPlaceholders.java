@@ -24,7 +24,9 @@ final class SpringPlaceholders {
     /** What happens to a placeholder that has no value and no default. */
     private enum Unknown {
         KEEP,
-        /** It is kept in the text itself, but is an error in the value of another placeholder. */
+        /**
+         * The placeholder stays unchanged in the top-level text, but is an error in the value of another placeholder.
+         */
         KEEP_AT_TOP_LEVEL,
         FAIL
     }

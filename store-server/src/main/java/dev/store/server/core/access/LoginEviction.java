@@ -26,7 +26,8 @@ final class LoginEviction {
     private LoginEviction() {}
 
     /**
-     * The most logins that a user may have. Fleets get at most half of the cluster's logins, so that the other users can still log in.
+     * The maximum number of logins of one user. The higher limit, for a user with many clients, applies only while the
+     * cluster has less than half of its maximum number of logins, so that the other users can still log in.
      *
      * @param clusterLogins the logins of all users
      */

@@ -21,7 +21,7 @@ public final class Passwords {
     private static final int THREADS =
             Math.min(2, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-    /** A full queue drains within a few seconds. */
+    /** The maximum number of queued password checks. A full queue drains within a few seconds. */
     private static final int QUEUE = 100;
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
@@ -35,8 +35,8 @@ public final class Passwords {
     private final RecentPasswords recent = new RecentPasswords();
 
     /**
-     * The checks that are queued or running. Without this deduplication, a fleet that starts at once would overflow the
-     * queue with identical checks.
+     * The checks that are queued or running. Without this deduplication, many clients that start at once would overflow
+     * the queue with identical checks.
      */
     private final Map<Attempt, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 

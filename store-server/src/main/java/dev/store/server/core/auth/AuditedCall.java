@@ -191,7 +191,7 @@ public final class AuditedCall<Q extends Message, A> extends ForwardingServerCal
         return response instanceof ByteString encoded ? encodedRevision(encoded) : 0;
     }
 
-    /** The header is the first field. */
+    /** Reads the revision from a serialized response, whose first field is the header. */
     private static long encodedRevision(ByteString response) {
         try {
             CodedInputStream fields = response.newCodedInput();

@@ -72,6 +72,8 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
     /** An authorization check for one step of the call. It throws to deny the step. */
     private interface Check<T> {
         /**
+         * Runs the check.
+         *
          * @param last whether this member has caught up, so that a denial is final
          */
         T passed(boolean last);

@@ -24,7 +24,7 @@ final class Reauthorizer {
             return new Permissions(table, Authorizer.granted(table, caller).grants());
         }
 
-        /** Whether everything that was allowed then is still allowed. */
+        /** Whether the later permissions still allow everything that these permissions allowed. */
         boolean isWithin(Permissions later) {
             boolean limited = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
             return limited && later.grants.containsAll(grants);

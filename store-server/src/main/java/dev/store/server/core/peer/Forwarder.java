@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards requests to one other member over a {@link ForwardingStream}, which it opens at the first request. */
+/**
+ * Forwards requests to one other member over a {@link ForwardingStream}, which it opens at the first request and
+ * reopens when needed.
+ */
 final class Forwarder {
     /** A member of an older version refuses every stream, so attempts are this far apart. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);

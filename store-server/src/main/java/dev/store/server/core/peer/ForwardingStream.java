@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * accepted command that gets no outcome may have been applied.
  */
 final class ForwardingStream implements StreamObserver<OutcomeBatch> {
-    /** Larger commands would delay the others, and gain little. */
+    /**
+     * The size limit for a command on this stream. A larger command would delay the others, and would gain little from
+     * the stream.
+     */
     static final int MAX_COMMAND_BYTES = 16 * 1024;
 
     /** Bounds the memory that an unresponsive member can make this stream hold. */

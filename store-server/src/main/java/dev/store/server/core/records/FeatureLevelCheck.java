@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeatureLevelCheck {
     private static final Caller JOB = Caller.job("feature-level");
-    /** The leader polls the members once a second. */
+    /** How long the first query waits for the level. The leader polls the members once a second. */
     private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -88,7 +88,10 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
                 .toArray(X509Certificate[]::new);
     }
 
-    /** The CAs of identity providers count only where clients connect. */
+    /**
+     * The trusted CAs. Those of identity providers are included only for connections that accept clients, and not only
+     * members.
+     */
     private Stream<TrustedCas> trusted(TlsCredentials now) {
         return members == null ? now.allCas() : Stream.of(now.authorities());
     }

@@ -129,7 +129,10 @@ public final class HostTable {
         return rules;
     }
 
-    /** Registering a service named like a claimed DNS name, or publishing a policy for such a name, does not take the host. */
+    /**
+     * Whether a service's name loses a domain to another service that claims it. A claimed DNS name therefore cannot be
+     * taken over by registering a service with that name, or by publishing a policy for it.
+     */
     private boolean losesToClaim(Name name, String domain) {
         return (domain.contains(".") || !name.entry.registered)
                 && claims.getOrDefault(domain, List.of()).stream()

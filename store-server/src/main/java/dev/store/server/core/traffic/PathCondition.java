@@ -84,7 +84,10 @@ public record PathCondition(Kind kind, String value) {
         return c < 0x80 && (Character.isLetterOrDigit(c) || "/_-".indexOf(c) >= 0);
     }
 
-    /** Whether a quantifier may follow at this position, also behind flags or an empty quotation. */
+    /**
+     * Whether a quantifier may follow at this position, possibly after inline flags such as {@code (?i)} or after an
+     * empty quoted literal.
+     */
     private boolean isRepeated(int at) {
         boolean flags = value.startsWith("(?", at) && !value.startsWith("(?:", at);
         return flags || value.startsWith("\\Q", at) || (at < value.length() && "*+?{".indexOf(value.charAt(at)) >= 0);

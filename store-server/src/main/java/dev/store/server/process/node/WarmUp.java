@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
  * when the node is ready, and stops early at the first failure, or as soon as clients keep the node busy themselves.
  */
 public final class WarmUp implements Runnable {
-    /** The launcher has the request path compiled after at most 64 calls. */
+    /**
+     * The number of warm-up rounds. With the launcher's JVM options, the request path is compiled after at most 64
+     * calls.
+     */
     static final int ROUNDS = 70;
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);

@@ -24,7 +24,10 @@ final class DenialLimiter {
 
     private static final long MAX_WINDOW_BYTES = 1 << 20;
 
-    /** One window may fill a quarter of a file, and one source may use a quarter of a window. */
+    /**
+     * The divisor for the size limits. The denials of one time window may fill a quarter of an audit file, and one
+     * source may use a quarter of that amount.
+     */
     private static final int SHARES = 4;
 
     private final long maxBytes;

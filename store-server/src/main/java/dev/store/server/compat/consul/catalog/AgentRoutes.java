@@ -164,7 +164,10 @@ public final class AgentRoutes {
         });
     }
 
-    /** A caller whose host has no instance, such as a load balancer, gets those of all hosts. */
+    /**
+     * Reports the health of a service's instances on the caller's host. If that host has none, as with a load balancer,
+     * the instances of all hosts are reported.
+     */
     private CompletableFuture<ConsulResponse> healthOfName(ConsulRequest request) {
         String name = request.name("service name");
         return ServiceReads.exactly(request, name).thenApply(found -> {

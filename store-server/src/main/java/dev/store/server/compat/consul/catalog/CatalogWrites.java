@@ -216,7 +216,10 @@ final class CatalogWrites {
                         + ConsulJson.quoteForError(id) + " is not on node " + ConsulJson.quoteForError(name))));
     }
 
-    /** The instances with an id on the node. If teams use the same id there, the caller means its own. */
+    /**
+     * The instances with an id on the node. If several teams use the same id there, those that the caller may write are
+     * preferred.
+     */
     private List<ResolvedInstance> withId(String id) {
         return preferWritable(lookup.on(name).stream()
                 .filter(known -> known.registered().getId().equalsIgnoreCase(id))

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param upgraded whether all members support node records and per-check options
  */
 public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, boolean upgraded) {
-    /** One of the writers that compete for an instance wins each round. */
+    /** The maximum number of attempts. In each round, one of the writers that compete for an instance succeeds. */
     private static final int ATTEMPTS = 32;
 
     /** Runs a write once the caller is authorized, and retries it after a conflict. */
@@ -106,8 +106,9 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
     }
 
     /**
-     * An alias that may refer to any service needs read permission on all services. For other callers, the alias is
-     * tied to the service that has the id now.
+     * Restricts an alias check to a target that the caller may read. An alias check that names no service may refer to
+     * any service, and needs read permission on all services. For a caller without that permission, the check is tied
+     * to the service that has the target id now.
      */
     private Check withReadableTarget(Check check, InstanceEdit edit) {
         AliasCheck alias = check.getAlias();

@@ -53,7 +53,8 @@ public final class InstanceEdit {
     }
 
     /**
-     * Starts from a new definition, which keeps the maintenance mode of the present instance and the checks that Consul's API gave it.
+     * Starts an edit that replaces an instance with a new definition. It keeps the maintenance mode of the existing
+     * instance, and the checks that were added to it through Consul's API.
      *
      * @param others the instances that the definition replaces, which need not have its key
      */

@@ -29,7 +29,9 @@ final class KeyTxn {
     private final SortedMap<Integer, List<ObjectNode>> results = new TreeMap<>();
     private final SortedMap<Integer, String> errors = new TreeMap<>();
 
-    /** Consul reports these before it evaluates any operation. */
+    /**
+     * The errors of operations that lack a key, by position. Consul reports these before it evaluates any operation.
+     */
     private final SortedMap<Integer, String> missingKeys = new TreeMap<>();
 
     private boolean writes;

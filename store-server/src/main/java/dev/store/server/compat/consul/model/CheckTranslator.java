@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * status of a TTL check itself, and cluster members run the other kinds of checks.
  */
 public final class CheckTranslator {
-    /** As in Consul. */
+    /** The shortest time after which a critical service is deregistered, as in Consul. */
     private static final Duration DEREGISTER_AFTER_MIN = Duration.ofMinutes(1);
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
@@ -192,7 +192,10 @@ public final class CheckTranslator {
                 .setWarningFailures(ConsulJson.number(check, "FailuresBeforeWarning"));
     }
 
-    /** A member probes only the address of the check's owner. For an agent, localhost is that host too. */
+    /**
+     * Parses the URL or address that a check probes. It must name the host of the check's instance or node, because
+     * members probe no other host. In a registration at the agent, localhost also means that host.
+     */
     private static Url target(JsonNode check, String field, String prefix, String address) {
         String text = ConsulJson.text(check, field);
         Url url = Url.parse(prefix + text);

@@ -100,7 +100,10 @@ public final class ServiceDefinitionTranslator {
         return instance;
     }
 
-    /** An empty {@code SidecarService} asks for a proxy with default settings, so it is not a zero value. */
+    /**
+     * Translates the {@code Connect} field. Even an empty {@code SidecarService} is rejected, because in Consul it asks
+     * for a proxy with default settings.
+     */
     private static void connect(Instance.Builder instance, JsonNode connect) {
         if (!ConsulJson.field(connect, "SidecarService").isMissingNode()) {
             throw ConsulException.badRequest("Connect.SidecarService: Store has no Connect proxies; leave it out");

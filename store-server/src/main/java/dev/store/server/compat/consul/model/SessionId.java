@@ -24,7 +24,7 @@ public record SessionId(long lease, long delayLease) {
         return new SessionId(randomLease(), randomLease());
     }
 
-    /** Positive and never 0; 62 random bits do not collide. */
+    /** Returns a random positive lease id. It has 62 random bits, so collisions do not occur in practice. */
     public static long randomLease() {
         return (RANDOM.nextLong() >>> 2) + 1;
     }

@@ -23,8 +23,8 @@ public final class TreeDeletion {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     /**
-     * Beyond this number, a held key loses its lock delay if its session is invalidated between the read and the
-     * deletion.
+     * The maximum number of held keys whose lock delay is protected during a deletion. Each further held key loses its
+     * lock delay if its session is invalidated between the read and the deletion.
      */
     private static final int TRACKED_LOCKS = 100;
 

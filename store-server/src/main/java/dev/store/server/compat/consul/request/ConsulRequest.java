@@ -96,7 +96,10 @@ public record ConsulRequest(
         return name;
     }
 
-    /** The read consistency that the request asks for. A bound on staleness is met by a linearizable read. */
+    /**
+     * The read consistency that the request asks for. A request with {@code ?max_stale} gets a linearizable read, which
+     * meets any bound on staleness.
+     */
     public ReadOptions readOptions() {
         Duration maxStale = params.duration("max_stale");
         boolean bounded = maxStale != null && !maxStale.isZero();

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Finds a service instance by a service id or check id alone, which is all that Consul's clients send.
  *
  * <p>The result is the newest instance with that id on the caller's host. If that host has none, the result is the
- * instance with that id on another host, provided that there is only one; instances that were registered in the catalog
- * do not count here. Instances of services on which the caller has no permission are ignored, so the id of such an
- * instance looks like an unknown one.
+ * instance with that id on another host, provided that there is only one. Instances that were registered through
+ * {@code catalog/register} are never found. Instances of services on which the caller has no permission are ignored, so
+ * the id of such an instance looks like an unknown one.
  *
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node

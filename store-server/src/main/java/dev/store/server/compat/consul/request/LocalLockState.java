@@ -44,7 +44,10 @@ public final class LocalLockState {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
-    /** A shorter lock delay is over before a client can send its next request to Consul. */
+    /**
+     * A lock delay below this counts as no delay, because it is over before a client can send its next request to
+     * Consul.
+     */
     private static final Duration IMMEDIATE = Duration.ofMillis(20);
 
     private final ServerContext context;

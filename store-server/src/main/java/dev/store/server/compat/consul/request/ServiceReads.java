@@ -65,7 +65,7 @@ public final class ServiceReads {
                 .sum();
     }
 
-    /** Each check repeats the tags of its service. */
+    /** The estimated JSON size of one check, in bytes. Each check repeats the tags of its service. */
     private static int checkBytes(Instance instance) {
         return CHECK_OVERHEAD_BYTES
                 + instance.getTagsList().stream().mapToInt(String::length).sum();

@@ -113,7 +113,10 @@ final class SessionDestruction {
         });
     }
 
-    /** The new lease replaces the session's two and lasts a minute at most, so the member grants it if the quota is used up. */
+    /**
+     * Grants the lease for the lock delay, even if the namespace has used up its quota. This is safe because the lease
+     * replaces the session's two leases, and lasts a minute at most.
+     */
     private CompletableFuture<Void> grant(long lease, long ttlMs) {
         return SessionRoutes.grant(request, lease, ttlMs)
                 .<Void>thenApply(done -> null)

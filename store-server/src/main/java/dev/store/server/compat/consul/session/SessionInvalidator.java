@@ -152,7 +152,10 @@ public final class SessionInvalidator {
         return commands;
     }
 
-    /** A client can write a session key itself, with any lease as the second half of the id. That lease must not be revoked for it. */
+    /**
+     * Whether the delay lease in a session's id really belongs to that session. A client can write a session key
+     * itself, and name any lease as the second half of the id. Such a lease must not be revoked with the session.
+     */
     private boolean ownsDelayLease(SessionId id, int delayKeys) {
         LeaseState session = context.replica().lease(id.lease()).orElse(null);
         LeaseState delay = context.replica().lease(id.delayLease()).orElse(null);

@@ -26,7 +26,10 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionMonitor.class);
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** After this time, a Raft follower leaves a change to the leader. */
+    /**
+     * How long a Raft follower remembers a change of services. After this time, it leaves the examination of sessions
+     * to the leader.
+     */
     private static final Duration FOLLOWER_RETENTION = Duration.ofSeconds(10);
 
     private final ServerContext context;

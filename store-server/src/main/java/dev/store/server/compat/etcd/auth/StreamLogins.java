@@ -46,7 +46,10 @@ public final class StreamLogins implements ServerInterceptor {
     }
 
     private static final class ResumableCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
-        /** A call whose token was never valid must get the final error, or its client would retry forever. */
+        /**
+         * Whether the call has sent a response, which shows that its token was valid. If the token was never valid, the
+         * call must get the error on which clients give up, or its client would retry forever.
+         */
         private volatile boolean served;
 
         ResumableCall(ServerCall<Q, A> call) {

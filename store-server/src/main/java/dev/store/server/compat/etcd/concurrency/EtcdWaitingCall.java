@@ -129,7 +129,10 @@ final class EtcdWaitingCall<R> {
         }
     }
 
-    /** A client that gets an error does not know its key, so the key is deleted to keep it from blocking others. */
+    /**
+     * Fails the call and deletes its key from the queue. A client that gets an error does not know its key, and the key
+     * would otherwise block other clients.
+     */
     private void fail(Throwable failure) {
         Position position = joined;
         if (finish()) {

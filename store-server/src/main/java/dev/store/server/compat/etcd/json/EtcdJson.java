@@ -12,7 +12,9 @@ import dev.store.server.core.http.Routes;
 
 /** The routes of etcd's JSON gateway. */
 public final class EtcdJson implements HttpAdapter {
-    /** JSON is one more encoding of the same interface as etcd over gRPC. */
+    /**
+     * The interface name of gateway requests. It is the same as for etcd over gRPC, because only the encoding differs.
+     */
     private static final String INTERFACE = "etcd";
 
     private final String versionBody;

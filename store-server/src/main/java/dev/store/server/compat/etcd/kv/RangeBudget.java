@@ -31,9 +31,11 @@ final class RangeBudget implements AutoCloseable {
     }
 
     /**
-     * The budget for a caller's request. Twice the memory budget for unread responses is at most a quarter of the heap
-     * and half of the socket buffers. A request from the JSON gateway has a route; its response is copied several
-     * times, so it gets no more than a page.
+     * Creates the budget for a caller's request.
+     *
+     * <p>A gRPC request may use up to twice the memory budget for unread responses. That is at most a quarter of the
+     * heap and half of the socket buffers. A request from the JSON gateway, which is recognized by its HTTP route, gets
+     * only {@code Limits.ETCD_RANGE_BYTES}, because its response is copied several times.
      */
     static RangeBudget of(Caller caller) {
         long available =

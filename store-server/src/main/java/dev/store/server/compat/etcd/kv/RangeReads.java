@@ -86,7 +86,7 @@ final class RangeReads {
         return response.setMore(reads.more).setCount(reads.count).build();
     }
 
-    /** Returns false, with the count set, if the request asks only for that. */
+    /** Whether entries must be read. For a count-only request, this computes the count and returns false. */
     private boolean needsEntries() {
         if (request.getCountOnly()) {
             count = view.count(keys(), revision);

@@ -17,7 +17,10 @@ final class StreamProgress {
     /** The watch id of a response that is about all watches of the stream, or about none. */
     static final long NO_WATCH = -1;
 
-    /** A later request asks for more than an earlier one, so the oldest can be dropped. */
+    /**
+     * The maximum number of pending progress requests. The response to a later request also satisfies an earlier one,
+     * so the oldest can be dropped.
+     */
     private static final int MAX_PENDING = 64;
 
     /** For each watch, the revision up to which it has been sent all its events. */

@@ -81,7 +81,10 @@ public record ResourceName(
                 at < 0 ? service : subset.substring(at + 1));
     }
 
-    /** This is unambiguous: a namespace has no colon, and a service name has no slash. */
+    /**
+     * Whether a name is that of a server's listener. The test is unambiguous, because a namespace has no colon and a
+     * service name has no slash.
+     */
     private static boolean isServer(String written) {
         return written.startsWith(SERVER) && written.indexOf('/') > 0;
     }

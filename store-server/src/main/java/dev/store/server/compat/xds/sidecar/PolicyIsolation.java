@@ -139,7 +139,11 @@ final class PolicyIsolation {
                 .add(variant.getRevision());
     }
 
-    /** The suspects to hold back: the smallest group that stands out, or else half of them. */
+    /**
+     * Chooses the suspects to hold back. It tries three groups in order: policies with a regular expression that the
+     * error message quotes, policies with any regular expression, and services with any policy. The first group that
+     * has some but not all suspects is chosen; otherwise half of the suspects are.
+     */
     private static List<Map.Entry<ServiceKey, TrafficVersion>> likeliest(
             List<Map.Entry<ServiceKey, TrafficVersion>> suspects, String reason) {
         List<Predicate<TrafficVersion>> hints = List.of(

@@ -105,7 +105,10 @@ public final class OptimisticTxnRunner {
             return pause(number - 1).thenCompose(done -> attempt(true, caughtUp));
         }
 
-        /** A request is rejected, or found to change nothing, only on the basis of a fresh view. */
+        /**
+         * Runs one attempt. It rejects a request, or reports that nothing changes, only after planning from an
+         * up-to-date view.
+         */
         private CompletableFuture<Optional<T>> attempt(boolean fresh, ReadOptions freshness) {
             return records.fresh(freshness).thenCompose(this::planAt).thenCompose(planned -> {
                 if (planned.command() != null) {
