@@ -17,7 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code jepsen campaign}. */
+/**
+ * The {@code jepsen campaign} command: repeat one workload and fault on fresh clusters until enough faults have taken
+ * effect.
+ */
 @Command(
         name = "campaign",
         mixinStandardHelpOptions = true,

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code jepsen check}. */
+/** The {@code jepsen check} command: run the checkers on a saved history. */
 @Command(name = "check", mixinStandardHelpOptions = true, description = "Run the checkers on a saved history.")
 final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "HISTORY", description = "A history.edn file.")

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code jepsen matrix}. */
+/** The {@code jepsen matrix} command: run many combinations of workloads and faults, and write one report. */
 @Command(
         name = "matrix",
         mixinStandardHelpOptions = true,

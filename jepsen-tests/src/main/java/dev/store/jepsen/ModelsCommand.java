@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code jepsen models}. */
+/** The {@code jepsen models} command: run model-based tests of locks, services, configuration and the Java client. */
 @Command(
         name = "models",
         mixinStandardHelpOptions = true,

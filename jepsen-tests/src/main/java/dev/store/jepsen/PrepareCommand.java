@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The command {@code jepsen prepare}. */
+/** The {@code jepsen prepare} command: create the initial data for later runs, unless it exists. */
 @Command(
         name = "prepare",
         mixinStandardHelpOptions = true,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code jepsen run}. */
+/** The {@code jepsen run} command: start a cluster, run a workload while injecting faults, and check the history. */
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,

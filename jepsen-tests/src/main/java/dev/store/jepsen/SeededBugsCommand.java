@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code jepsen seeded-bugs}. */
+/**
+ * The {@code jepsen seeded-bugs} command: put known bugs into the product, one at a time, and check that each is
+ * detected.
+ */
 @Command(
         name = "seeded-bugs",
         mixinStandardHelpOptions = true,

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The values of {@code --tier}: which cells of the test matrix run, for how long and with how many seeds. */
+/**
+ * The values of {@code --tier}: which cells of the test matrix run, for how long and with how many seeds. A cell is one
+ * pair of a workload and a group of faults.
+ */
 enum Tier {
     /** The cells that find the most bugs. Takes at most 12 minutes. */
     QUICK(15, 1),

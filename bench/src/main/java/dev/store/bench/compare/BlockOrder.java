@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Alternates the order of the systems from block to block: A B C, then C B A, and so on. Drift over time, such as the
- * machine's temperature or a neighbour's load, then favours no system.
+ * Alternates the order of the systems from one repetition ("block") of a comparison to the next: A B C, then C B A, and
+ * so on. Drift over time, such as the machine's temperature or a neighbour's load, then favours no system.
  */
 public final class BlockOrder {
     private BlockOrder() {}

@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * The results of one system for one job in one block.
+ * The results of one system for one job (a workload with its size) in one block (one repetition of the comparison).
  *
  * @param block the number of the block, from 1
  * @param peer the system

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The results of a summary: the median of each system, and its factor to the first system in the same block. */
+/**
+ * The table that {@code bench summary} prints. It shows the median result of each system, and its ratio to the first
+ * system. Each ratio is computed from results of the same repetition.
+ */
 final class SummaryTable {
     private final List<SystemUnderTest> peers;
     private final Map<String, Map<SystemUnderTest, List<Double>>> rows = new LinkedHashMap<>();

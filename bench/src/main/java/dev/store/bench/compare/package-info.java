@@ -1,5 +1,6 @@
 /**
- * Compares systems: runs them in blocks of alternating order, takes medians of paired ratios, and renders the results.
+ * Compares Store with other systems. The systems are measured repeatedly in alternating order. Their ratios are
+ * computed within each repetition, and the reports show the median ratio.
  */
 @NullMarked
 package dev.store.bench.compare;

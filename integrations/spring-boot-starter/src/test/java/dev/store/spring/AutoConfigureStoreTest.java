@@ -20,7 +20,11 @@ import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 
-/** The arguments stand for settings of a real cluster. They have a higher precedence than environment variables. */
+/**
+ * Tests {@code AutoConfigureStore}. The application's arguments imitate the settings for a real cluster, which the
+ * annotation must override. Arguments have a higher precedence than environment variables, so this covers variables
+ * too.
+ */
 @SpringBootTest(
         properties = "spring.application.name=billing",
         args = {

@@ -38,7 +38,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
-/** The properties that an application gets from {@code store:} imports. */
+/** Tests the properties that an application gets from {@code store:} imports. */
 @Timeout(120)
 @StoreTest
 class ConfigImportTest {

@@ -9,7 +9,10 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 
-/** A test of an application that imports from Store, without a cluster. */
+/**
+ * Tests that the test property {@code store.enabled=false} lets an application with a {@code store:} import start
+ * without a cluster.
+ */
 @SpringBootTest(properties = "store.enabled=false")
 class DisabledByTestPropertyTest {
     @Test

@@ -24,7 +24,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** An application whose application.yaml imports from Store, and a cluster that does not respond. */
+/**
+ * Tests the ways to disable Store in an application whose application.yaml has a {@code store:} import, while the
+ * cluster does not respond.
+ */
 class DisabledStoreTest {
     private ServerSocket unresponsive;
 

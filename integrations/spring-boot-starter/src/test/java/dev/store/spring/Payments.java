@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 
-/** A small application. */
+/** A small Spring Boot application with refreshable properties, which the starter's tests run. */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @EnableConfigurationProperties({Payments.Limits.class, Payments.FixedLimits.class})

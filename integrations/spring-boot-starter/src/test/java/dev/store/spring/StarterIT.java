@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The starter on real processes, because an embedded node cannot be killed with SIGKILL. */
+/** Tests the starter against real processes, because an embedded node cannot be killed with SIGKILL. */
 @Timeout(600)
 class StarterIT extends NodeLossScenario {
     private LocalCluster cluster;

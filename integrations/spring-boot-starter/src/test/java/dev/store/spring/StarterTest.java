@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The starter on an embedded cluster whose leader stops. */
+/** Tests the starter against an embedded cluster whose leader stops. */
 @Timeout(600)
 @StoreTest(nodes = 3)
 class StarterTest extends NodeLossScenario {

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks operations against the timeline by revision. Every response must match the timeline at the revision in its
- * header, every change must come from exactly one request, and revisions must respect real-time order.
+ * Checks each operation against the timeline, which is the reference list of all changes in revision order. Every
+ * response must match the timeline at the revision in its header, every change must come from exactly one request, and
+ * revisions must respect real-time order.
  *
  * <p>Unlike {@link LinearizabilityChecker}, this checker trusts revisions, and in return handles any number of
  * operations and processes. Written values must be unique. It checks {@code read}, {@code local-read}, {@code write},

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks the messages that one watcher received against the timeline. The guarantees have the same names as in
- * docs/reference/guarantees.md.
+ * Checks the messages that one watcher received against the timeline, which is the reference list of all changes in
+ * revision order. The guarantees have the same names as in docs/reference/guarantees.md.
  */
 public final class WatchGuaranteesChecker {
     private static final String ORDERED = "Ordered: events arrive in revision order";

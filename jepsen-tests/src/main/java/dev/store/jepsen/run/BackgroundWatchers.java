@@ -14,8 +14,8 @@ import java.util.Random;
 /**
  * The background watchers of every workload, whose events are checked against the watch guarantees.
  *
- * <p>One watcher is pinned to each node. Others, the "wanderers", reconnect to random nodes. The events of one further
- * such watcher are the run's timeline, the reference list of all changes.
+ * <p>One watcher is pinned to each node. Others, the "wanderers", reconnect to random nodes. One more watcher of that
+ * kind records the run's timeline, which is the reference list of all changes.
  */
 final class BackgroundWatchers implements AutoCloseable {
     private static final int WANDERERS = 2;

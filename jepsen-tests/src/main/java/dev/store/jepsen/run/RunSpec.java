@@ -3,7 +3,7 @@ package dev.store.jepsen.run;
 import dev.store.jepsen.nemesis.FaultGroup;
 
 /**
- * The parameters of one run, which is one cell of the test matrix.
+ * The parameters of one run, which is one cell of the test matrix: a workload with a group of faults.
  *
  * @param workload the workload
  * @param faults the faults to inject

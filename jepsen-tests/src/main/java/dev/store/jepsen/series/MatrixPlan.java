@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The parameters of a test matrix, saved as {@code matrix.json} at its start so that it can be resumed.
+ * The parameters of a test matrix, saved as {@code matrix.json} at its start so that it can be resumed. Each cell of
+ * the matrix is one run of a workload with a group of faults.
  *
  * @param tier the name of the tier
  * @param only the pattern that selects cells

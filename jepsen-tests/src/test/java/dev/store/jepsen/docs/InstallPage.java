@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The blocks of docs/operations/install.md. The comment above a block names the test that runs it, and where. */
+/**
+ * Reads the code blocks of docs/operations/install.md. The comment above a block names the test that runs it, and
+ * where.
+ */
 final class InstallPage {
     static final String BUILD = "GitInstallIT runs it on the workstation";
     static final String WORKSTATION = "InstallIT runs it on the workstation";

@@ -46,8 +46,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real kube-apiserver on three members with TLS, access control and the launcher's default heap, set up as docs/compatibility/etcd.md says. Each test
- * passes on its own. They are ordered so that the leader is killed when the cluster holds the most data.
+ * Tests a real kube-apiserver that stores its data in three Store members with TLS, access control and the launcher's
+ * default heap, set up as docs/compatibility/etcd.md says. Each test passes on its own. They are ordered so that the
+ * leader is killed when the cluster holds the most data.
  */
 @Tag("long")
 @Timeout(1_800)

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the launcher's start-up training does not touch the user's data, although it runs in the environment of
- * the user's node.
+ * Tests that the launcher's training run, which creates the class data sharing (AppCDS) archive, does not touch the
+ * user's data, although it runs in the environment of the user's node.
  */
 @Tag("long")
 @Timeout(600)

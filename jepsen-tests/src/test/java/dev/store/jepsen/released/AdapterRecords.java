@@ -17,7 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Services, nodes and sessions of Consul, an instance of Eureka and a key of etcd, as feature level 5 stores them. */
+/**
+ * A backward-compatibility fixture for data that is written through the protocol adapters: Consul services, nodes and
+ * sessions, a Eureka instance and an etcd key. The data is in the format of feature level 5 (a version of the state
+ * machine's behavior).
+ */
 final class AdapterRecords {
     private static final String SESSIONS = "/v1/session/list?ns=adapters";
     private static final List<String> READS = List.of(

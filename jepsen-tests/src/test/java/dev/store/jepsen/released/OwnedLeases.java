@@ -14,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Leases and a Consul session that belong to one team, as feature level 4 stores them. */
+/**
+ * A backward-compatibility fixture with leases and a Consul session that only their owner may renew and revoke. The
+ * data is in the format of feature level 4 (a version of the state machine's behavior).
+ */
 final class OwnedLeases {
     private static final List<String> LEASES = List.of("4712", "4713");
     private static final int DENIED = 7;

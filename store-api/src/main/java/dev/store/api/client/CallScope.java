@@ -3,7 +3,10 @@ package dev.store.api.client;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 
-/** The context of a view of the client: the shared connection, the view's settings, and its namespace's session. */
+/**
+ * The context in which a client's calls run: the shared connection, the call settings, and the highest revision seen in
+ * the namespace. Each view of the client (a copy with other settings, such as another namespace) has one.
+ */
 final class CallScope {
     final ClientContext context;
     final CallSettings settings;

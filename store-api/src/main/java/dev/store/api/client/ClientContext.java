@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all views of one client share. Its components are created lazily, because a short-lived process needs
- * few of them.
+ * The state that a client shares with all its views (copies of the client with other settings, such as another
+ * namespace). Its components are created lazily, because a short-lived process needs few of them.
  */
 final class ClientContext {
     private static final long MIN_TIMEOUT_NANOS = 10_000_000L;

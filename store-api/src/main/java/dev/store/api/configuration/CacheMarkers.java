@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Records which entries a cache directory holds completely. Without this record, an entry that has no file could be one that does
- * not exist or one that was never saved, and an application would start on its defaults.
+ * Records which configuration entries, groups or namespaces have been saved completely in a cache directory. Without
+ * this record, an entry that has no file could be one that does not exist or one that was never saved, and an
+ * application would start on its defaults.
  *
- * <p>The file {@code .complete} has one line for each entry ({@code group/name}), group ({@code group/}) or whole namespace
- * ({@code /}). Lines are only appended, so instances that share a directory do not lose each other's lines.
+ * <p>The file {@code .complete} has one line for each entry ({@code group/name}), group ({@code group/}) or whole
+ * namespace ({@code /}). Lines are only appended, so instances that share a directory do not lose each other's lines.
  */
 final class CacheMarkers {
     private static final String NAMESPACE = "/";

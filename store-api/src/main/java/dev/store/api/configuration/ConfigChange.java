@@ -4,7 +4,7 @@ import dev.store.api.v1.ConfigChangeKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to an entry, as this instance should see it.
+ * A change to a configuration entry, as it is delivered to this application instance.
  *
  * @param version the version that the instance should run now
  * @param previous the previously delivered version; null if there was none

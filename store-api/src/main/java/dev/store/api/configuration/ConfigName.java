@@ -3,7 +3,7 @@ package dev.store.api.configuration;
 import dev.store.api.v1.ConfigKey;
 
 /**
- * Name of an entry.
+ * The name of a configuration entry.
  *
  * @param group its group
  * @param name its name within the group

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One version of an entry. Immutable. */
+/** One version of a configuration entry. Immutable. */
 public final class ConfigVersion {
     /** The operation that created a version. {@code GRAY} is a canary release. */
     public enum Cause {

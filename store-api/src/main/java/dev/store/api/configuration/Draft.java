@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.client.Bytes;
 import dev.store.api.v1.ConfigDraft;
 
-/** An entry to be published. Immutable; each method returns a new one. */
+/** A configuration entry to be published. Immutable; each method returns a new one. */
 public final class Draft {
     private final ConfigDraft draft;
 

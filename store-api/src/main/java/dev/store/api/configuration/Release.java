@@ -2,7 +2,10 @@ package dev.store.api.configuration;
 
 import dev.store.api.v1.ConfigPublishRequest;
 
-/** A set of entries that are published atomically, at one revision. Immutable; each method returns a new one. */
+/**
+ * A set of configuration entries that are published atomically, at one revision. Immutable; each method returns a new
+ * one.
+ */
 public final class Release {
     private final ConfigPublishRequest request;
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last report of each check of one instance, kept to be resent if the instance must be registered again.
- * Thread-safe.
+ * The last report of each health check of one service instance, kept to be resent if the instance must be registered
+ * again. Thread-safe.
  */
 final class CheckReports {
     record Report(String check, Health health, String output) {}

@@ -6,9 +6,9 @@ import dev.store.api.v1.ServicePolicy;
 import java.time.Duration;
 
 /**
- * The settings of a whole service: protection, load balancing and outlier ejection. The cluster stores them and pushes
- * them to all watchers and balancers; see {@code ServicePolicy} in discovery.proto for each field and its default.
- * Immutable; each method returns a new one.
+ * The settings of a whole service: the panic threshold ("protection"), load balancing and outlier ejection. The cluster
+ * stores them and pushes them to all watchers and balancers; see {@code ServicePolicy} in discovery.proto for each
+ * field and its default. Immutable; each method returns a new one.
  *
  * <pre>{@code
  * store.services().setPolicy("payments", Policy.DEFAULT.balancing(Balancing.PEAK_EWMA).protectPercent(50)).join();

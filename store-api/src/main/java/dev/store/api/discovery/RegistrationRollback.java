@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Rolls back a registration whose caller has abandoned it.
  *
  * <p>A registration with an unknown outcome may still be in flight at a slow member, and arrive after the
- * deregistration. The members reject it once they have applied an operation that acknowledges its sequence number
- * (RIFL, SOSP 2015). No operation does that while an older one is in flight. The instance is therefore deregistered
- * repeatedly until that has happened, and then once more, because the registration may have arrived just before.
+ * deregistration. Each write of a client has a sequence number, and acknowledges the numbers that the client no longer
+ * waits for. The members reject the late registration once they have applied a write that acknowledges its number
+ * (RIFL, SOSP 2015). But no write acknowledges that number while an older write is in flight. The instance is therefore
+ * deregistered repeatedly until a deregistration has acknowledged it. It is then deregistered once more, because the
+ * registration may have arrived just before.
  */
 final class RegistrationRollback {
     private static final Duration PAUSE = Duration.ofSeconds(1);

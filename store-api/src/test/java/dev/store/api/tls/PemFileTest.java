@@ -18,7 +18,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients and members read keys with this one class, in every form that OpenSSL writes. */
+/** Tests that {@code PemFile}, which both clients and members use, reads keys in every form that OpenSSL writes. */
 class PemFileTest {
     @TempDir
     Path directory;

@@ -1,6 +1,6 @@
 package dev.store.cli.command;
 
-/** Recognizes numbers that can be parsed without an error. */
+/** Checks whether an argument is a plain decimal number that can be parsed as a {@code long} without an error. */
 public final class FastNumbers {
     private static final int DIGITS_MAX = 18;
 

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The extension behind {@link StoreTest}.
+ * The JUnit Jupiter extension that implements {@link StoreTest}.
  *
- * <p>It closes its resources in callbacks, because JUnit 5.10 and JUnit 6 have no common way to close the values of an
- * extension's store. The keys contain the context's id, because a lookup also searches the parent contexts.
+ * <p>It keeps its resources in JUnit's {@code ExtensionContext.Store}, and closes them in callbacks, because JUnit 5.10
+ * and JUnit 6 have no common way to close stored values. The keys of those values contain the id of the extension
+ * context, because a lookup also searches the parent contexts.
  */
 final class StoreExtension
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {

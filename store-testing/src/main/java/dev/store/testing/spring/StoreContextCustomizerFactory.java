@@ -14,7 +14,10 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
-/** Makes {@link AutoConfigureStore} a part of the context cache's key, and adds its beans to the context. */
+/**
+ * Integrates {@link AutoConfigureStore} with Spring's test contexts. It makes the annotation part of the key under
+ * which Spring caches a context, and adds the embedded cluster and the namespace to the context as beans.
+ */
 final class StoreContextCustomizerFactory implements ContextCustomizerFactory {
     private static final String RETAINED_SOURCES = "spring.cloud.refresh.additional-property-sources-to-retain";
 

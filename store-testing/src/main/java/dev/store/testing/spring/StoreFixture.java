@@ -19,8 +19,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /**
- * The cluster and the namespace of one application context. It is the property source that points the application at them, and so
- * the environment carries it from the start of the application to the creation of the context.
+ * The embedded cluster and the namespace of one Spring application context. This object is also the property source
+ * that gives the application the cluster's endpoints and the namespace's name. Spring's environment therefore holds it
+ * from the start of the application until the context is created.
  */
 final class StoreFixture extends MapPropertySource implements AutoCloseable {
     static final String NAME = "embeddedStore";

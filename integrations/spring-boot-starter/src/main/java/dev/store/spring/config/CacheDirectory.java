@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory {@code store.config.cache}. Each subscription has a subdirectory, which the Java client maintains. The subdirectory
- * {@code resolved} has a copy of each entry with placeholders, with their values filled in.
+ * The on-disk configuration cache, in the directory that {@code store.config.cache} names. Each subscription has a
+ * subdirectory, which the Java client maintains. For each entry that contains placeholders, the subdirectory
+ * {@code resolved} has a copy in which they are replaced by their values.
  */
 final class CacheDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(CacheDirectory.class);

@@ -3,7 +3,10 @@ package dev.store.spring.config;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.ConfigVersion;
 
-/** The text of an entry, without Store's placeholders and in a format that Spring Boot has a parser for. */
+/**
+ * The content of a configuration entry, ready for Spring Boot to parse. Store's placeholders are already resolved, and
+ * the format is one that Spring Boot has a parser for.
+ */
 record EntryContent(String name, ConfigFormat format, String text) {
     static EntryContent of(ConfigVersion version) {
         String name = version.name().toString();

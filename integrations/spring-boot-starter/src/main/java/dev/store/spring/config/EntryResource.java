@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.context.config.ConfigDataResource;
 
-/** Entries of one group that are imported together, as {@code group/name} and by rising precedence. */
+/**
+ * A Spring Boot config data resource: the configuration entries of one group that are imported together. The entries
+ * are named {@code group/name}, and ordered from the lowest to the highest precedence.
+ */
 final class EntryResource extends ConfigDataResource {
     /** Stands for an import that is skipped. Spring Boot fails if a mandatory import resolves to no resource at all. */
     static final EntryResource NONE = new EntryResource(List.of(), true, Kind.VARIANTS);

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the cluster resolve Store's placeholders, such as {@code ${shared/db.yml:password}}, and keeps the results current. Spring
- * must never see such a placeholder, because it would take the key for a default value.
+ * Resolves Store's placeholders in configuration entries by asking the cluster, and keeps the results current. A
+ * placeholder such as {@code ${shared/db.yml:password}} refers to a key of another entry. Spring must never see one,
+ * because it would read the key after the colon as a default value.
  *
- * <p>This class subscribes to every entry that a placeholder names, directly or through other entries. After any change, it resolves
- * all entries again on its own thread, and reports a change only if a result differs. Thread-safe.
+ * <p>This class subscribes to every entry that a placeholder names, directly or through other entries. After any
+ * change, it resolves all entries again on its own thread, and reports a change only if a result differs. Thread-safe.
  */
 final class ResolvedEntries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResolvedEntries.class);

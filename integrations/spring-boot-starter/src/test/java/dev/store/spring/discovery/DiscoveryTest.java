@@ -33,7 +33,10 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** The load balancer for a service that allows one call at a time, and the switch for all of discovery. */
+/**
+ * Tests that the load balancer frees the slot of an abandoned call, with a service that allows one call at a time. Also
+ * tests that {@code spring.cloud.discovery.enabled=false} turns discovery off.
+ */
 @Timeout(120)
 @StoreTest
 class DiscoveryTest {

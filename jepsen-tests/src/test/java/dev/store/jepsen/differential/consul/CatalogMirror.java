@@ -15,8 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Sends requests for services, nodes and checks to both servers, and compares the responses. Bodies are written with single quotes.
- * The comparison leaves out what {@code CatalogIT} shows as a listed difference.
+ * Sends requests for services, nodes and checks to both Store and a real Consul, and compares the responses. Bodies are
+ * written with single quotes. The comparison leaves out the known differences ({@code differences.txt}) that
+ * {@code CatalogIT} demonstrates.
  */
 final class CatalogMirror implements AutoCloseable {
     static final String AGENT = RealConsul.LOOPBACK_NODE;

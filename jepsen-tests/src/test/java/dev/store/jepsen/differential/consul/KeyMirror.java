@@ -13,9 +13,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Sends requests about keys and sessions to both servers, and translates what is local to each. In a path or body, {@code @S0} stands
- * for the id of the first session, {@code @I(key)} for the key's last seen {@code ModifyIndex}, and {@code @O(key)} for the one before.
- * A {@code ~} stands for the test's own prefix, and single quotes for double quotes.
+ * Sends requests about keys and sessions to both Store and a real Consul. Session ids and indexes differ between the
+ * two, so requests use placeholders for them. In a path or body, {@code @S0} stands for the id of the first session,
+ * {@code @I(key)} for the key's last seen {@code ModifyIndex}, and {@code @O(key)} for the one before. A {@code ~}
+ * stands for the test's own prefix, and single quotes for double quotes.
  */
 final class KeyMirror {
     private static final Pattern SESSION = Pattern.compile("@S(\\d+)");

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.xbill.DNS.Type;
 
 /**
- * Generates random changes of a small catalog, and names that may or may not exist in it. It avoids the listed
- * differences.
+ * Generates random changes of a small catalog, and names that may or may not exist in it. It avoids the known
+ * differences that {@code differences.txt} lists.
  */
 final class RandomCatalog {
     private static final List<String> NODES = List.of("r1", "r2", "r3.example");

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Publishes random policies, and checks that {@code explain}, Envoy and the Java client send random requests to the same instances. */
+/**
+ * Publishes random traffic policies, and checks that Store's routing explanation ({@code explain}), Envoy and the Java
+ * client send random requests to the same instances.
+ */
 final class RoutingProperty implements AutoCloseable {
     private static final int ATTEMPTS = 20;
 

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Sends the same requests to the JSON gateways of etcd and Store, in the name of users who have a token at each. Headers are left out of
- * the results, because changes of users and roles consume revisions in Store.
+ * Sends the same requests to the JSON gateways of etcd and Store, as users that have logged in to both servers. Headers
+ * are left out of the results, because changes of users and roles consume revisions in Store.
  */
 final class AuthPair {
     static final String ANONYMOUS = "";

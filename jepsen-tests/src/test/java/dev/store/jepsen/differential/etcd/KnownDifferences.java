@@ -27,7 +27,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 
-/** Shows the listed differences of the KV, lease, watch and lock services that need no large data. */
+/**
+ * Demonstrates the known differences from etcd ({@code differences.txt}) in the KV, lease, watch and lock services,
+ * except those that need large data.
+ */
 record KnownDifferences(KeyComparison servers) {
     void run() {
         ranges();

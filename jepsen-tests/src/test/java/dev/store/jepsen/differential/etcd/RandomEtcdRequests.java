@@ -16,7 +16,10 @@ import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
 import java.util.List;
 import java.util.Random;
 
-/** Generates requests over few keys, leases and values, so that they interact. It avoids the listed differences. */
+/**
+ * Generates requests over few keys, leases and values, so that they interact. It avoids the known differences that
+ * {@code differences.txt} lists.
+ */
 final class RandomEtcdRequests {
     // Go's sort, which etcd uses, is stable only for up to twelve elements.
     private static final List<String> KEYS =

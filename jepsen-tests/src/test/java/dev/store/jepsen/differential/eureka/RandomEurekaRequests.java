@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Generates random requests on a few applications and ids, so that they often affect earlier state. It avoids the
- * listed differences.
+ * Generates random requests on a few applications and ids, so that they often affect earlier state. It avoids the known
+ * differences that {@code differences.txt} lists.
  */
 final class RandomEurekaRequests {
     private static final List<String> APPLICATIONS = List.of("RANDOM-A", "RANDOM-B");

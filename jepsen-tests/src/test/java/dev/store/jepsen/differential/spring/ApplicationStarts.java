@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Starts one real Spring Boot application in each of the three ways to get its configuration, all in one further JVM. */
+/**
+ * Starts a real Spring Boot application with each of three configuration sources: the real Config Server, Store's
+ * Config Server endpoint, and Store's starter. All starts run in one separate JVM.
+ */
 final class ApplicationStarts {
     private static final Path STARTER = Path.of("../integrations/spring-boot-starter/target/classes");
 
