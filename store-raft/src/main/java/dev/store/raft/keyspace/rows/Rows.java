@@ -21,6 +21,7 @@ import java.util.Arrays;
  *   <li>{@code s} client session: client id
  * </ul> Numbers are eight bytes, big-endian, so that they sort in byte order.
  */
+@SuppressWarnings("MutablePublicArray") // Row keys are passed to RocksDB as arrays, and never modified.
 public final class Rows {
     public static final byte[] META_STATE = {'m', 's'};
     public static final byte[] META_PHYSICAL = {'m', 'p'};
