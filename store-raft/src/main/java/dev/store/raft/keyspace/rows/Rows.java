@@ -19,7 +19,9 @@ import java.util.Arrays;
  *   <li>{@code m} metadata: name
  *   <li>{@code r} revision log: revision, scoped key
  *   <li>{@code s} client session: client id
- * </ul> Numbers are eight bytes, big-endian, so that they sort in byte order.
+ * </ul>
+ *
+ * <p>Numbers are eight bytes, big-endian, so that they sort in byte order.
  */
 @SuppressWarnings("MutablePublicArray") // Row keys are passed to RocksDB as arrays, and never modified.
 public final class Rows {

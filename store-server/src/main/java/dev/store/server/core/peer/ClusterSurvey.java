@@ -47,7 +47,7 @@ public final class ClusterSurvey {
         CompletableFuture<T> result = new CompletableFuture<>();
         FutureCallback<T> callback = new FutureCallback<>() {
             @Override
-            public void onSuccess(T response) {
+            public void onSuccess(@Nullable T response) {
                 result.complete(response);
             }
 
