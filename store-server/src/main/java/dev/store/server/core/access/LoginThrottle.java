@@ -2,7 +2,7 @@ package dev.store.server.core.access;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongSupplier;

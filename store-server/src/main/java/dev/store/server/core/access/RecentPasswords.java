@@ -1,6 +1,6 @@
 package dev.store.server.core.access;
 
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -4,7 +4,7 @@ import dev.store.api.Limits;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.store.server.core.concurrent;
 
 import dev.store.raft.NamedThreads;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.LoginRequest;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.store.server.service.access;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

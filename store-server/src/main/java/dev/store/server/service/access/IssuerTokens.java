@@ -15,7 +15,7 @@ import dev.store.api.text.TokenText;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.Identity;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.text.ParseException;
 import java.util.Collections;
 import java.util.HashMap;

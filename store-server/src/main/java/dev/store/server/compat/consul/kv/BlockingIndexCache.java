@@ -1,7 +1,7 @@
 package dev.store.server.compat.consul.kv;
 
 import com.google.protobuf.ByteString;
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import java.util.Map;
 
 /**

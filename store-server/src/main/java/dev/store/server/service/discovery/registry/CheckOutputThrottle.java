@@ -1,6 +1,6 @@
 package dev.store.server.service.discovery.registry;
 
-import dev.store.server.core.memory.BoundedMap;
+import dev.store.server.core.collections.BoundedMap;
 import dev.store.server.service.discovery.request.CheckId;
 import java.time.Duration;
 import java.util.ArrayList;

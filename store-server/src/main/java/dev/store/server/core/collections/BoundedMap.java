@@ -1,4 +1,4 @@
-package dev.store.server.core.memory;
+package dev.store.server.core.collections;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
