@@ -151,7 +151,10 @@ enum ModelBug {
     /** An entry that was deleted while an application was down reappears from the application's cache files. */
     DELETED_COMES_BACK(
             "subscriptions",
-            api("configuration/ConfigSubscriber", "if (!swept && files != null) {", "if (!swept && files == null) {"));
+            api(
+                    "configuration/ConfigSubscriber",
+                    "files.sweep(name -> follows(name) && !delivered.containsKey(name));",
+                    ""));
 
     private final String module;
 

@@ -189,6 +189,7 @@ final class SubscriptionsModel implements Model {
         Map<String, String> seen = new ConcurrentSkipListMap<>();
         try (StoreClient alone = environment.cutOff();
                 ConfigSubscriber absent = follow(alone, name, files, seen)) {
+            TestCluster.await("a start from the cache", absent.begun()::isDone);
             absent.begun().join();
         }
         return seen;
