@@ -2,7 +2,7 @@ package dev.store.server.compat.xds;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.GeneratedMessage;
+import com.google.protobuf.GeneratedFile;
 import dev.store.server.compat.xds.v3.Cluster;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -58,9 +58,9 @@ final class EnvoyApi {
                     .filter(name -> name.endsWith(".class") && !name.contains("$"))
                     .toList()) {
                 Class<?> type = Class.forName(Cluster.class.getPackageName() + "." + name.replace(".class", ""));
-                if (GeneratedMessage.class.isAssignableFrom(type)) {
+                if (GeneratedFile.class.isAssignableFrom(type)) {
                     FileDescriptor file =
-                            ((Descriptor) type.getMethod("getDescriptor").invoke(null)).getFile();
+                            (FileDescriptor) type.getMethod("getDescriptor").invoke(null);
                     files.put(file.getName(), file);
                 }
             }
