@@ -6,32 +6,45 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Lists the namespaces that contain data, and gives their key ranges. */
-final class Namespaces {
+public final class Namespaces {
     private static final ByteString END = ByteString.copyFrom(new byte[] {(byte) 0xff});
 
     private Namespaces() {}
 
     /** All scoped keys of a namespace. */
-    static KeyRange range(String namespace) {
+    public static KeyRange range(String namespace) {
         ByteString keys = ScopedKey.prefix(namespace, ScopedKey.USER_AREA);
         return KeyRange.prefix(keys.substring(0, keys.size() - 1));
     }
 
     /** All namespaces in sorted order, with one seek for each. */
     static List<String> all(KeyspaceView view) {
+        return list(view, "", Integer.MAX_VALUE, namespace -> true);
+    }
+
+    /**
+     * The first wanted namespaces in sorted order.
+     *
+     * @param after only later names are listed; empty for all
+     */
+    public static List<String> list(KeyspaceView view, String after, int limit, Predicate<String> wanted) {
         List<String> found = new ArrayList<>();
-        KeyRange rest = new KeyRange(ByteString.EMPTY, END);
-        while (true) {
-            try (KeyspaceView.KeyCursor next = view.scan(rest, 0)) {
+        ByteString start = after.isEmpty() ? ByteString.EMPTY : range(after).end();
+        while (found.size() < limit) {
+            try (KeyspaceView.KeyCursor next = view.scan(new KeyRange(start, END), 0)) {
                 if (!next.next()) {
-                    return found;
+                    break;
                 }
                 String namespace = ScopedKey.namespace(next.scopedKey());
-                found.add(namespace);
-                rest = new KeyRange(range(namespace).end(), END);
+                if (wanted.test(namespace)) {
+                    found.add(namespace);
+                }
+                start = range(namespace).end();
             }
         }
+        return found;
     }
 }

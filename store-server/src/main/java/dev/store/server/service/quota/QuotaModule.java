@@ -7,7 +7,7 @@ import dev.store.server.core.quota.QuotaView;
 import dev.store.server.core.records.RecordView;
 import java.util.List;
 
-/** The server module for namespace quotas. */
+/** The server module for namespaces and their quotas. */
 public final class QuotaModule implements ServerModule {
     private final QuotaView view = new QuotaView();
 
@@ -19,6 +19,6 @@ public final class QuotaModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         view.attach(context.quotas());
-        ports.grpc().add(new QuotaService(context));
+        ports.grpc().add(new QuotaService(context)).add(new NamespaceService(context));
     }
 }
