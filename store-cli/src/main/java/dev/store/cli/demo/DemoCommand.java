@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store demo} command: demonstrate Store's features with a small payment system on a running cluster. */
@@ -25,6 +26,13 @@ import picocli.CommandLine.Command;
 public final class DemoCommand extends StreamCommand {
     public DemoCommand(Context context) {
         super(context);
+    }
+
+    /** Builds the command with its subcommands. */
+    public static CommandLine tree(Context context) {
+        return new CommandLine(new DemoCommand(context))
+                .addSubcommand(new DemoFill(context))
+                .addSubcommand(new DemoClear(context));
     }
 
     @Override

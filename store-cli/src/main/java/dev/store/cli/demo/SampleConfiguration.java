@@ -1,0 +1,125 @@
+package dev.store.cli.demo;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeleteSchemaRequest;
+import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEndGrayRequest;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigSetSchemaRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.cli.call.ConfigMethods;
+import java.util.List;
+
+/** Publishes and deletes the {@link SampleEntries}, with a schema and a canary release. */
+final class SampleConfiguration {
+    private SampleConfiguration() {}
+
+    /** Publishes the entries that do not exist, so that a repeated run does not repeat their histories. */
+    static void fill(SampleCalls calls) {
+        List<ConfigKey> existing = calls
+                .call(
+                        ConfigMethods.list(),
+                        ConfigListRequest.newBuilder()
+                                .setNamespace(calls.namespace())
+                                .build())
+                .getEntriesList()
+                .stream()
+                .map(ConfigEntry::getKey)
+                .toList();
+        for (SampleEntries.Entry entry : SampleEntries.ALL) {
+            if (!existing.contains(entry.key())) {
+                create(calls, entry);
+            }
+        }
+    }
+
+    private static void create(SampleCalls calls, SampleEntries.Entry entry) {
+        String content = entry.content();
+        publish(calls, draft(entry, content), entry.author(), "First version");
+        for (SampleEntries.Edit edit : entry.edits()) {
+            content = content.replace(edit.from(), edit.to());
+            publish(calls, draft(entry, content), edit.author(), edit.reason());
+        }
+        if (entry.equals(SampleEntries.FEES)) {
+            calls.call(
+                    ConfigMethods.setSchema(),
+                    ConfigSetSchemaRequest.newBuilder()
+                            .setNamespace(calls.namespace())
+                            .setGroup(entry.key().getGroup())
+                            .setName(entry.key().getName())
+                            .setSchema(ByteString.copyFromUtf8(SampleEntries.FEES_SCHEMA))
+                            .setAuthor(entry.author())
+                            .setComment("Reject fees above 10 percent")
+                            .build());
+        }
+        if (entry.equals(SampleEntries.PROCESSOR)) {
+            SampleEntries.Edit edit = SampleEntries.CANARY;
+            calls.call(
+                    ConfigMethods.startGray(),
+                    ConfigStartGrayRequest.newBuilder()
+                            .setNamespace(calls.namespace())
+                            .setDraft(draft(entry, content.replace(edit.from(), edit.to())))
+                            .setRule(ConfigGrayRule.newBuilder().putLabels("zone", "eu-west-1b"))
+                            .setAuthor(edit.author())
+                            .setComment(edit.reason())
+                            .build());
+        }
+    }
+
+    private static ConfigDraft draft(SampleEntries.Entry entry, String content) {
+        return ConfigDraft.newBuilder()
+                .setKey(entry.key())
+                .setType(entry.type())
+                .setDescription(entry.description())
+                .putLabels("owner", entry.author())
+                .setContent(ByteString.copyFromUtf8(content))
+                .build();
+    }
+
+    private static void publish(SampleCalls calls, ConfigDraft draft, String author, String reason) {
+        calls.call(
+                ConfigMethods.publish(),
+                ConfigPublishRequest.newBuilder()
+                        .setNamespace(calls.namespace())
+                        .addDrafts(draft)
+                        .setAuthor(author)
+                        .setComment(reason)
+                        .build());
+    }
+
+    static void clear(SampleCalls calls) {
+        for (SampleEntries.Entry entry : SampleEntries.ALL) {
+            calls.callIgnoring(
+                    ConfigMethods.abortGray(),
+                    ConfigEndGrayRequest.newBuilder()
+                            .setNamespace(calls.namespace())
+                            .setKey(entry.key())
+                            .build(),
+                    ErrorCode.GRAY_NOT_FOUND,
+                    ErrorCode.CONFIG_NOT_FOUND);
+            calls.callIgnoring(
+                    ConfigMethods.delete(),
+                    ConfigDeleteRequest.newBuilder()
+                            .setNamespace(calls.namespace())
+                            .addDeletions(ConfigDeletion.newBuilder().setKey(entry.key()))
+                            .setComment("Remove the sample data")
+                            .build(),
+                    ErrorCode.CONFIG_NOT_FOUND);
+        }
+        calls.callIgnoring(
+                ConfigMethods.deleteSchema(),
+                ConfigDeleteSchemaRequest.newBuilder()
+                        .setNamespace(calls.namespace())
+                        .setGroup(SampleEntries.FEES.key().getGroup())
+                        .setName(SampleEntries.FEES.key().getName())
+                        .build(),
+                ErrorCode.SCHEMA_NOT_FOUND);
+    }
+}
