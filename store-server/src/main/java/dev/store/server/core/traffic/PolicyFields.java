@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,15 @@ final class PolicyFields {
             @Nullable FieldDescriptor within) {
         boolean isTime() {
             return descriptor.getName().endsWith("_ms");
+        }
+
+        boolean isSize() {
+            return descriptor.getName().endsWith("_size");
+        }
+
+        /** Whether the value is a text of any length, with line breaks. The validator of its message limits it. */
+        boolean isVerbatim() {
+            return Set.of("body", "jwks", "jwks_ca").contains(descriptor.getName());
         }
 
         boolean isShare() {

@@ -105,7 +105,7 @@ public final class PolicyParser {
         return policy.build();
     }
 
-    private static TrafficPolicy normalize(TrafficPolicy.Builder policy) {
+    static TrafficPolicy normalize(TrafficPolicy.Builder policy) {
         if (policy.hasRules()) {
             normalize(policy.getRulesBuilder());
         }

@@ -31,19 +31,30 @@ final class PolicyProblems {
         }
     }
 
+    /** Adds the errors of a part of the document, whose positions are relative to a prefix. */
+    void addAll(String prefix, PolicyProblems part) {
+        part.found.forEach(problem -> add(prefix + (problem.path.isEmpty() ? "routes" : problem.path), problem.reason));
+        more += part.more;
+    }
+
     boolean isEmpty() {
         return found.isEmpty();
     }
 
     /** Throws {@code SCHEMA_VIOLATED} if any error was collected. */
     void throwIfAny(String service) {
+        refuseIfAny("traffic policy of " + service);
+    }
+
+    /** Throws {@code SCHEMA_VIOLATED} for the named document if any error was collected. */
+    void refuseIfAny(String document) {
         if (found.isEmpty()) {
             return;
         }
         Problem first = found.get(0);
         throw new StoreException(
                 ErrorCode.SCHEMA_VIOLATED,
-                "traffic policy of " + service + ": "
+                document + ": "
                         + found.stream()
                                 .map(problem ->
                                         problem.path.isEmpty() ? problem.reason : problem.path + ": " + problem.reason)

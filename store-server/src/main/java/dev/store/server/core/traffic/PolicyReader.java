@@ -5,7 +5,9 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.store.api.text.PrintableText;
+import dev.store.api.text.SizeText;
 import dev.store.api.text.TimeText;
+import dev.store.api.v1.GatewayIssuer;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficValueMatch;
@@ -55,7 +57,7 @@ final class PolicyReader {
         return policy.build();
     }
 
-    private void message(String path, JsonNode tree, Message.Builder target) {
+    void message(String path, JsonNode tree, Message.Builder target) {
         PolicyFields fields = PolicyFields.of(target.getDescriptorForType());
         Set<PolicyFields.Field> seen = new HashSet<>();
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
@@ -154,6 +156,7 @@ final class PolicyReader {
     /** Whether a list may also be written as a mapping from each item's name to its other fields. */
     private static boolean isNamed(FieldDescriptor descriptor) {
         return descriptor.getMessageType().equals(TrafficSubset.getDescriptor())
+                || descriptor.getMessageType().equals(GatewayIssuer.getDescriptor())
                 || descriptor.getMessageType().equals(TrafficValueMatch.getDescriptor());
     }
 
@@ -191,7 +194,7 @@ final class PolicyReader {
             return null;
         }
         return switch (field.descriptor().getJavaType()) {
-            case STRING -> text(path, written);
+            case STRING -> field.isVerbatim() ? written.asText() : text(path, written);
             case BOOLEAN -> {
                 if (!value.isBoolean()) {
                     problems.add(path, describe(value) + " (expected: true or false)");
@@ -199,7 +202,10 @@ final class PolicyReader {
                 yield value.asBoolean();
             }
             case ENUM -> choice(path, value, field.descriptor());
-            case LONG -> field.isTime() ? time(path, value) : number(path, value, Long.MAX_VALUE, field);
+            case LONG ->
+                field.isTime()
+                        ? time(path, value)
+                        : field.isSize() ? size(path, value) : number(path, value, Long.MAX_VALUE, field);
             case INT -> {
                 Long number = number(path, value, Integer.MAX_VALUE, field);
                 yield number == null ? null : number.intValue();
@@ -235,6 +241,14 @@ final class PolicyReader {
             return null;
         }
         return time.toMillis();
+    }
+
+    private @Nullable Long size(String path, JsonNode value) {
+        Long bytes = SizeText.parse(value.asText());
+        if (bytes == null) {
+            problems.add(path, describe(value) + " (expected: " + SizeText.EXPECTED + ")");
+        }
+        return bytes;
     }
 
     private @Nullable Long number(String path, JsonNode value, long most, PolicyFields.Field field) {
