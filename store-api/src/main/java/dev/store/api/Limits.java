@@ -34,6 +34,9 @@ public final class Limits {
     /** Most entries that a range may match if it is not sorted by key. */
     public static final int SORTED_ENTRIES = 100_000;
 
+    /** Most keys that one call of a key search examines. */
+    public static final int SEARCHED_KEYS = 50_000;
+
     /** Most bytes of previous entries, or of range results, in the response to one write. */
     public static final int RESULT_BYTES = 4 * 1024 * 1024;
 

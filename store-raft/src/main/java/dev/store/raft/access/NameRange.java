@@ -2,6 +2,7 @@ package dev.store.raft.access;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeySelector;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,22 @@ public record NameRange(ByteString from, @Nullable ByteString to) {
                                 : names.getSpan().getEnd());
             case KIND_NOT_SET -> ALL;
         };
+    }
+
+    /** The names of all given ranges, as disjoint ranges in ascending order. */
+    static List<NameRange> union(List<NameRange> ranges) {
+        List<NameRange> merged = new ArrayList<>();
+        for (NameRange next : ranges.stream()
+                .sorted(Comparator.comparing(NameRange::from, ORDER))
+                .toList()) {
+            int last = merged.size() - 1;
+            if (last < 0 || !merged.get(last).reaches(next.from)) {
+                merged.add(next);
+            } else if (!merged.get(last).reaches(next.to)) {
+                merged.set(last, new NameRange(merged.get(last).from, next.to));
+            }
+        }
+        return merged;
     }
 
     /** Whether this range contains all names of another range. */

@@ -133,6 +133,16 @@ public final class PermissionSet {
         return all || grants.stream().anyMatch(grant -> grant.appliesTo(action, kind, namespace));
     }
 
+    /** The names of a kind in a namespace on which an action is allowed, as disjoint ranges in ascending order. */
+    public List<NameRange> allowedNames(AccessAction action, AccessKind kind, String namespace) {
+        return all
+                ? List.of(NameRange.ALL)
+                : NameRange.union(grants.stream()
+                        .filter(grant -> grant.appliesTo(action, kind, namespace))
+                        .map(HeldGrant::names)
+                        .toList());
+    }
+
     /** Fails unless some action is allowed on some name of a kind in a namespace. */
     public void requireSome(AccessKind kind, String namespace) {
         markChecked();

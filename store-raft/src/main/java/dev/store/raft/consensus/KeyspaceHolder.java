@@ -9,6 +9,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.HistoryQuery;
+import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.Keyspace;
@@ -17,6 +18,7 @@ import dev.store.raft.watch.WatchSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,6 +196,11 @@ final class KeyspaceHolder implements History, WatchSource {
         @Override
         public long count(KeyRange range, long revision) {
             return view.count(range, revision);
+        }
+
+        @Override
+        public void changes(ByteString scopedKey, long maxRevision, Predicate<KeyEvent> visitor) {
+            view.changes(scopedKey, maxRevision, visitor);
         }
 
         @Override

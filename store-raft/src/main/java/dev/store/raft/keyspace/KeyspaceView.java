@@ -6,6 +6,7 @@ import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A consistent, read-only snapshot of the keyspace, like a read transaction in etcd. Close it promptly, because a
@@ -44,6 +45,14 @@ public interface KeyspaceView extends AutoCloseable {
         }
         return count;
     }
+
+    /**
+     * Visits the changes of a scoped key that are not compacted, newest first and without previous records.
+     *
+     * @param maxRevision the revision of the newest change to visit
+     * @param visitor returns whether to continue
+     */
+    void changes(ByteString scopedKey, long maxRevision, Predicate<KeyEvent> visitor);
 
     /**
      * The hash and the number of all key-value pairs at a revision (0 for the view's own). Both are equal on all

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * An in-memory keyspace that supports only puts, for tests of the surrounding code. Like the real one, it loses
@@ -327,6 +328,11 @@ final class MapKeyspace implements Keyspace {
 
         @Override
         public KeyCursor scan(KeyRange range, long at) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void changes(ByteString scopedKey, long maxRevision, Predicate<KeyEvent> visitor) {
             throw new UnsupportedOperationException();
         }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,6 +205,11 @@ final class PlainKeyspace implements WatchSource, History {
 
         @Override
         public TxnResult readOnlyTxn(String namespace, Txn txn) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void changes(ByteString scopedKey, long maxRevision, Predicate<KeyEvent> visitor) {
             throw new UnsupportedOperationException();
         }
 

@@ -13,12 +13,14 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
+import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.mvcc.CountingRecords;
 import dev.store.raft.keyspace.mvcc.CurrentRecords;
+import dev.store.raft.keyspace.mvcc.KeyChanges;
 import dev.store.raft.keyspace.mvcc.KeyCountTracker;
 import dev.store.raft.keyspace.mvcc.PastRecords;
 import dev.store.raft.keyspace.mvcc.RecordSource;
@@ -37,6 +39,7 @@ import dev.store.raft.storage.OrderedReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -97,6 +100,11 @@ final class StoredView implements KeyspaceView {
     @Override
     public long count(KeyRange range, long revision) {
         return records(revision).count(range);
+    }
+
+    @Override
+    public void changes(ByteString scopedKey, long maxRevision, Predicate<KeyEvent> visitor) {
+        KeyChanges.visit(reader, scopedKey, maxRevision, meta.compactRevision(), visitor);
     }
 
     @Override

@@ -269,7 +269,8 @@ public final class Requests {
         return PrintableText.of(bytes);
     }
 
-    private static void checkKeySize(String field, ByteString key) {
+    /** Validates the size of a key, or of a part or bound of one. */
+    public static void checkKeySize(String field, ByteString key) {
         if (key.size() > Limits.KEY_BYTES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,

@@ -11,6 +11,12 @@ import dev.store.api.v1.DeleteResponse;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
 import dev.store.api.v1.KVGrpc;
+import dev.store.api.v1.KeyHistoryRequest;
+import dev.store.api.v1.KeyHistoryResponse;
+import dev.store.api.v1.KeyListRequest;
+import dev.store.api.v1.KeyListResponse;
+import dev.store.api.v1.KeySearchRequest;
+import dev.store.api.v1.KeySearchResponse;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.RangeRequest;
@@ -24,6 +30,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.authz.RequestAuthorizer;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.keyspace.request.TxnRequests;
@@ -56,6 +63,10 @@ public final class KvService implements BindableService {
             request -> !TxnRequests.writes(request.getTxn()),
             false);
 
+    /** The rule of the methods that omit the keys that the caller may not read. */
+    private static final MethodPermission<Object> SOME_KEYS = MethodPermission.reads(
+            (permissions, caller, request) -> permissions.requireSome(AccessKind.ACCESS_KIND_KEYS, caller.namespace()));
+
     private final Replica replica;
     private final Reads reads;
     private final ResponseHeaders headers;
@@ -77,6 +88,12 @@ public final class KvService implements BindableService {
                         this::get)
                 .unary(KVGrpc.getRangeMethod(), RANGE, this::range)
                 .serve(KVGrpc.getStreamRangeMethod(), RANGE, streams::start)
+                .unary(KVGrpc.getListMethod(), SOME_KEYS, this::list)
+                .unary(KVGrpc.getSearchMethod(), SOME_KEYS, this::search)
+                .unary(
+                        KVGrpc.getHistoryMethod(),
+                        MethodPermission.read(AccessKind.ACCESS_KIND_KEYS, request -> NameRange.of(request.getKey())),
+                        this::history)
                 .unary(
                         KVGrpc.getPutMethod(),
                         MethodPermission.writes((permissions, caller, request) ->
@@ -118,6 +135,33 @@ public final class KvService implements BindableService {
                     .setResult(result)
                     .build();
         });
+    }
+
+    private CompletableFuture<KeyListResponse> list(Caller caller, KeyListRequest request) {
+        KeyListing.validate(request);
+        return reads.large(request.getRead(), view -> KeyListing.page(readable(caller, view), request)
+                .setHeader(headers.at(view.revision()))
+                .build());
+    }
+
+    private CompletableFuture<KeySearchResponse> search(Caller caller, KeySearchRequest request) {
+        KeySearch.validate(request);
+        return reads.large(
+                request.getRead(), view -> KeySearch.page(readable(caller, view), request, Limits.SEARCHED_KEYS)
+                        .setHeader(headers.at(view.revision()))
+                        .build());
+    }
+
+    private CompletableFuture<KeyHistoryResponse> history(Caller caller, KeyHistoryRequest request) {
+        KeyHistory.validate(request);
+        return reads.large(request.getRead(), view -> KeyHistory.page(view, caller.namespace(), request)
+                .setHeader(headers.at(view.revision()))
+                .build());
+    }
+
+    /** Call this after the view was opened, so that the permissions are at least as new as the keys. */
+    private ReadableKeys readable(Caller caller, KeyspaceView view) {
+        return new ReadableKeys(view, caller.namespace(), replica.access().effectivePermissions(caller));
     }
 
     private CompletableFuture<PutResponse> put(Caller caller, PutRequest request) {
