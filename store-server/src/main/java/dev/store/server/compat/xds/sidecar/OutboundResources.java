@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The outbound xDS resources of one proxy: its listener, clusters, rate limits and route table. Not thread-safe: only
  * the serial task (pump) of the proxy's stream uses it.
  */
-public final class OutboundResources {
+public final class OutboundResources implements ProxyResources {
     /**
      * The part of an {@link OutboundPlan} that is kept. Keeping the whole plan with its routes would take much memory
      * for each proxy.
@@ -57,21 +57,36 @@ public final class OutboundResources {
         this.isReadable = isReadable;
     }
 
+    @Override
     public Set<String> namespaces() {
         return scope.namespaces();
     }
 
-    /** Services, policies or permissions may have changed. */
+    @Override
     public void invalidate() {
         planned = null;
     }
 
-    /** The clusters that the route table leads to. */
+    @Override
+    public Set<String> listeners() {
+        return Set.of(SidecarScope.OUTBOUND);
+    }
+
+    @Override
+    public boolean owns(ResourceKind kind, String name) {
+        return kind == ResourceKind.FILTER ? RateLimitFilters.NAMES.contains(name) : name.equals(SidecarScope.OUTBOUND);
+    }
+
+    @Override
     public Set<String> clusters() {
         return planned().clusters;
     }
 
+    @Override
     public @Nullable VersionedResource resource(ResourceKind kind, String name) {
+        if (!owns(kind, name)) {
+            return null;
+        }
         if (kind == ResourceKind.LISTENER) {
             return resources.shared(kind, name, scope, () -> OutboundListenerBuilder.listener(scope));
         }
@@ -101,22 +116,18 @@ public final class OutboundResources {
         return next;
     }
 
-    /** The proxy has this version of the route table from an earlier stream. */
-    public void restoreVersion(String version) {
+    @Override
+    public void restoreRoutes(String name, String version) {
         acceptedVersion = version;
     }
 
-    /** The planned route table was sent. */
-    public void sent(String nonce) {
+    @Override
+    public void sentRoutes(String name, String nonce) {
         sent = planned;
         sentNonce = nonce;
     }
 
-    /**
-     * Applies the proxy's ACK or NACK of a route table, and returns whether the table must be planned again.
-     *
-     * @param error null for an ACK
-     */
+    @Override
     public boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
         Planned table = sent;
         if (table == null || !nonce.equals(sentNonce)) {
@@ -134,7 +145,7 @@ public final class OutboundResources {
         return isolation.rejected(table.policies, error, atMs);
     }
 
-    /** The policies that the proxy has rejected. */
+    @Override
     public Stream<Rejection> rejections() {
         return isolation.rejections();
     }

@@ -4,8 +4,6 @@ import com.google.protobuf.Value;
 import dev.store.raft.Caller;
 import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
 import dev.store.server.compat.xds.resource.NodeInfo;
-import dev.store.server.compat.xds.resource.RateLimitFilters;
-import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.v3.Node;
@@ -47,15 +45,6 @@ public record SidecarScope(
                         .stream()
                         .map(Value::getStringValue)
                         .toList());
-    }
-
-    /** Whether a resource covers all services of a proxy, and not a single one. */
-    public static boolean isOutbound(ResourceKind kind, String name, NodeInfo nodeInfo) {
-        if (kind == ResourceKind.FILTER) {
-            return nodeInfo.isProxy() && RateLimitFilters.NAMES.contains(name);
-        }
-        boolean mayBe = kind == ResourceKind.LISTENER || kind == ResourceKind.ROUTES;
-        return mayBe && nodeInfo.isProxy() && name.equals(OUTBOUND);
     }
 
     /** The namespaces of the services, and the proxy's own. */

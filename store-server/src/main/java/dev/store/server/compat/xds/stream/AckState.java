@@ -73,6 +73,11 @@ final class AckState {
         return replied && !subscription.hasRetries();
     }
 
+    /** Whether a response has been sent on this stream. */
+    boolean hasResponded() {
+        return !nonce.isEmpty();
+    }
+
     /** Whether the client's last reply was a NACK. */
     boolean hasNack() {
         return lastRejection != null;

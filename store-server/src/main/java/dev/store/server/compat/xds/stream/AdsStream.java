@@ -4,29 +4,22 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
-import dev.store.raft.access.NameRange;
-import dev.store.raft.access.RequiredPermission;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
-import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
-import dev.store.server.compat.xds.sidecar.OutboundResources;
+import dev.store.server.compat.xds.sidecar.ProxyResources;
 import dev.store.server.compat.xds.sidecar.Rejection;
-import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.core.auth.ReadFilter;
-import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.stream.RequestStream;
 import dev.store.server.core.stream.SlowConsumerDetector;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -55,19 +48,15 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     private final ReadFilter filter;
     private final Set<SubscribedResource> changed = ConcurrentHashMap.newKeySet();
     private final Consumer<SubscribedResource> changeListener = this::changed;
-    private final XdsClientRegistry.Subscriber namespace = this::namespaceChanged;
     private volatile boolean namespaceChanged;
     private volatile boolean allChanged;
 
     // Only touched by the pump.
     private final Map<ResourceKind, AckState> ackStates = new EnumMap<>(ResourceKind.class);
     private final UpdateOrder order = new UpdateOrder(ackStates);
-    private final Set<String> obsolete = new HashSet<>();
-    private @Nullable NodeInfo nodeInfo;
-    private @Nullable OutboundResources outbound;
-    private Set<String> subscribedNamespaces = Set.of();
+    private @Nullable ClientResources resources;
+    private @Nullable ProxySubscriptions proxy;
     private volatile List<Rejection> rejections = List.of();
-    private CanaryCandidate client = CanaryCandidate.UNKNOWN;
 
     private volatile XdsClient description = XdsClient.getDefaultInstance();
     private CompletableFuture<Long> fresh = new CompletableFuture<>();
@@ -93,7 +82,8 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         wake();
     }
 
-    private void namespaceChanged() {
+    /** Marks the resources that are built for a proxy as a whole as possibly changed. */
+    final void namespaceChanged() {
         namespaceChanged = true;
         wake();
     }
@@ -147,8 +137,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     }
 
     private Stream<Rejection> rejections(AckState ackState) {
-        Stream<Rejection> policies =
-                outbound != null && ackState.kind() == ResourceKind.ROUTES ? outbound.rejections() : Stream.empty();
+        Stream<Rejection> policies = proxy != null && ackState.kind() == ResourceKind.ROUTES
+                ? proxy.resources().rejections()
+                : Stream.empty();
         return Stream.concat(policies, ackState.rejections()).limit(Rejection.MAX_LISTED);
     }
 
@@ -181,17 +172,13 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
      * @param seen the revision that the client got from another member; 0 for none
      */
     protected final void identify(Node node, long seen) {
-        if (nodeInfo != null) {
+        if (resources != null) {
             return;
         }
-        String namespace = caller.in(NodeInfo.metadataString(node, "namespace")).namespace();
-        client = NodeInfo.instance(node, caller.address());
-        nodeInfo = NodeInfo.of(node, namespace, context.secrets().has(caller));
-        outbound = nodeInfo.isProxy()
-                ? new OutboundResources(
-                        SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable)
-                : null;
-        description = NodeInfo.describe(node, namespace).toBuilder()
+        resources = new ClientResources(node, caller, context, filter);
+        ProxyResources ofProxy = resources.proxy();
+        proxy = ofProxy == null ? null : new ProxySubscriptions(this, ofProxy, ackStates, context.registry());
+        description = NodeInfo.describe(node, resources.nodeInfo().namespace()).toBuilder()
                 .setMember(context.member())
                 .setAddress(caller.address())
                 .setPrincipal(caller.principal())
@@ -199,6 +186,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
                 .setConnectedAtMs(context.clockMs().getAsLong())
                 .build();
         context.registry().add(this);
+        if (proxy != null) {
+            proxy.followNamespaces();
+        }
         fresh = context.freshness().atLeast(seen);
         var unused = fresh.whenComplete((revision, failure) -> wake());
     }
@@ -224,7 +214,8 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     /** Subscribes to a resource. An invalid name is ignored. */
     protected final void subscribe(AckState ackState, String written) {
         XdsSubscription subscription = ackState.subscription();
-        ResourceName name = subscription.names().contains(written) ? null : name(ackState.kind(), written);
+        ResourceName name =
+                subscription.names().contains(written) ? null : resources().name(ackState.kind(), written);
         if (name == null) {
             return;
         }
@@ -254,49 +245,11 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         item.name().serviceKeys().forEach(serviceKey -> context.registry().unsubscribe(serviceKey, item));
     }
 
-    private @Nullable ResourceName name(ResourceKind kind, String written) {
-        String namespace = nodeInfo().namespace();
-        if (kind == ResourceKind.SECRET) {
-            return ResourceName.ofSecret(written);
-        }
-        if (SidecarScope.isOutbound(kind, written, nodeInfo())) {
-            return ResourceName.ofAll(written, namespace);
-        }
-        return kind == ResourceKind.FILTER ? null : context.resources().name(written, namespace);
-    }
-
-    /** Subscribes to the changes that affect a proxy's route table. Must be called before that table is planned. */
-    private void subscribeToNamespaces(OutboundResources of) {
-        if (subscribedNamespaces.isEmpty()) {
-            subscribedNamespaces = of.namespaces();
-            subscribedNamespaces.forEach(name -> context.registry().subscribe(new ServiceKey(name, ""), namespace));
-        }
-    }
-
     /** Subscribes to all resources of a type (wildcard), as a proxy does for listeners and clusters. */
     protected final void subscribeToAll(AckState ackState) {
         ackState.subscribeToAll();
-        if (ackState.kind() == ResourceKind.LISTENER) {
-            subscribe(ackState, SidecarScope.OUTBOUND);
-        } else if (ackState.kind() == ResourceKind.CLUSTER) {
-            findClusters();
-        }
-    }
-
-    /**
-     * Subscribes to the clusters that the current routes lead to. The other clusters stay until the client has the new
-     * routes.
-     */
-    private void findClusters() {
-        AckState clusters = ackStates.get(ResourceKind.CLUSTER);
-        OutboundResources of = outbound;
-        if (of != null && clusters != null && clusters.isWildcard()) {
-            subscribeToNamespaces(of);
-            Set<String> wanted = of.clusters();
-            obsolete.clear();
-            obsolete.addAll(clusters.subscription().names());
-            obsolete.removeAll(wanted);
-            wanted.forEach(name -> subscribe(clusters, name));
+        if (proxy != null) {
+            proxy.subscribeToWanted();
         }
     }
 
@@ -306,15 +259,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
             // The flags are cleared before the state is read, so that a later change sets them again.
             allChanged = false;
             namespaceChanged = false;
-            if (outbound != null) {
-                outbound.invalidate();
+            if (proxy != null) {
+                proxy.replan();
             }
-            findClusters();
-            // Mark the filters and routes as changed now. Their own notification may come only in the next run of the
-            // pump, when the old clusters would already be gone.
-            Stream.of(ResourceKind.FILTER, ResourceKind.ROUTES)
-                    .flatMap(kind -> Stream.ofNullable(ackStates.get(kind)))
-                    .forEach(ackState -> ackState.subscription().allChanged());
         }
         if (all) {
             ackStates.values().forEach(ackState -> ackState.subscription().allChanged());
@@ -328,15 +275,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     private void write() {
         writeAll();
-        AckState clusters = ackStates.get(ResourceKind.CLUSTER);
-        if (!obsolete.isEmpty() && clusters != null && order.hasNewestRoutes()) {
-            obsolete.forEach(name -> {
-                SubscribedResource gone = unsubscribe(clusters, name);
-                if (gone != null) {
-                    clusters.subscription().reportRemoval(gone);
-                }
-            });
-            obsolete.clear();
+        if (proxy != null && proxy.removeObsolete(order)) {
             writeAll();
         }
     }
@@ -365,11 +304,10 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
      */
     protected final XdsSubscription.@Nullable Update update(AckState ackState, boolean whole) {
         XdsSubscription.Update retry = ackState.nextRetry();
-        XdsSubscription.Update update =
-                retry != null ? retry : ackState.subscription().next(whole, item -> resource(ackState.kind(), item));
-        if (update != null
-                && ackState.kind() == ResourceKind.CLUSTER
-                && nodeInfo().isProxy()) {
+        XdsSubscription.Update update = retry != null
+                ? retry
+                : ackState.subscription().next(whole, item -> resources().resource(ackState.kind(), item));
+        if (update != null && ackState.kind() == ResourceKind.CLUSTER && proxy != null) {
             order.resendEndpoints(update.changed());
         }
         return update;
@@ -377,64 +315,30 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     /** Records that the client has a version of a resource from an earlier stream. */
     protected final void restoreVersion(AckState ackState, String name, String version) {
-        if (ackState.kind() == ResourceKind.CLUSTER
-                && ackState.isWildcard()
-                && !ackState.subscription().names().contains(name)) {
-            subscribe(ackState, name);
-            if (ackState.subscription().names().contains(name)) {
-                obsolete.add(name);
+        if (proxy != null) {
+            proxy.restore(ackState, name);
+            if (ackState.kind() == ResourceKind.ROUTES && proxy.resources().owns(ResourceKind.ROUTES, name)) {
+                proxy.resources().restoreRoutes(name, version);
+                namespaceChanged = true;
             }
-        }
-        if (outbound != null && ackState.kind() == ResourceKind.ROUTES && name.equals(SidecarScope.OUTBOUND)) {
-            outbound.restoreVersion(version);
-            namespaceChanged = true;
         }
         // A cluster that changed at the end of the other stream, or at the start of this one, waits for its endpoints.
         boolean awaited = ackState.kind() == ResourceKind.ENDPOINTS && order.hasWildcardClusters();
-        if (!awaited || isDropped(name(ackState.kind(), name))) {
+        if (!awaited || resources().isDropped(resources().name(ackState.kind(), name))) {
             ackState.subscription().restoreVersion(name, version);
         }
-    }
-
-    /** A resource as this client sees it now; null while it is not ready. */
-    private @Nullable VersionedResource resource(ResourceKind kind, SubscribedResource item) {
-        ResourceName name = item.name();
-        if (item.sent() != null && isDropped(name)) {
-            // Calls still go there until the client has the routes of the policy that dropped the subset.
-            return item.sent();
-        }
-        if (kind == ResourceKind.SECRET) {
-            return context.secrets().get(name.written(), caller);
-        }
-        OutboundResources of = outbound;
-        if (of != null && name.service().isEmpty()) {
-            subscribeToNamespaces(of);
-            return of.resource(kind, name.written());
-        }
-        return kind == ResourceKind.ROUTES
-                ? context.resources().routes(name, nodeInfo(), client, this::isReadable)
-                : context.resources().get(kind, name, nodeInfo(), client, isReadable(name));
-    }
-
-    /** Whether a name refers to a subset that its policy no longer has. */
-    private boolean isDropped(@Nullable ResourceName name) {
-        return name != null && context.resources().lacksSubset(name, client) && isReadable(name);
-    }
-
-    private boolean isReadable(ResourceName name) {
-        return filter.allows(RequiredPermission.read(
-                AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameRange.of(name.service())));
     }
 
     /** Records a response that is about to be sent, and returns its nonce. */
     protected final String sent(AckState ackState, XdsSubscription.Update update, long revision, boolean whole) {
         String nonce = nextNonce();
         ackState.sent(nonces, revision, update, whole);
-        if (outbound != null
-                && ackState.kind() == ResourceKind.ROUTES
-                && update.changed().stream()
-                        .anyMatch(versioned -> versioned.name().equals(SidecarScope.OUTBOUND))) {
-            outbound.sent(nonce);
+        if (proxy != null && ackState.kind() == ResourceKind.ROUTES) {
+            for (VersionedResource routes : update.changed()) {
+                if (proxy.resources().owns(ResourceKind.ROUTES, routes.name())) {
+                    proxy.resources().sentRoutes(routes.name(), nonce);
+                }
+            }
         }
         return nonce;
     }
@@ -456,7 +360,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
             ackState.onNack(nonce, reason, now);
             context.nacks().count(ackState.kind());
         }
-        if (outbound != null && ackState.kind() == ResourceKind.ROUTES && outbound.onAckOrNack(nonce, reason, now)) {
+        if (proxy != null
+                && ackState.kind() == ResourceKind.ROUTES
+                && proxy.resources().onAckOrNack(nonce, reason, now)) {
             namespaceChanged = true;
         }
     }
@@ -469,8 +375,8 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         return context.member();
     }
 
-    protected final NodeInfo nodeInfo() {
-        NodeInfo known = nodeInfo;
+    private ClientResources resources() {
+        ClientResources known = resources;
         if (known == null) {
             throw new IllegalStateException("the client has not sent its node identity yet");
         }
@@ -480,7 +386,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     @Override
     protected final void release() {
         context.registry().remove(this);
-        subscribedNamespaces.forEach(name -> context.registry().unsubscribe(new ServiceKey(name, ""), namespace));
+        if (proxy != null) {
+            proxy.release();
+        }
         for (AckState ackState : ackStates.values()) {
             context.registry().count(-ackState.subscription().size());
             ackState.subscription().items().forEach(this::unsubscribe);

@@ -29,6 +29,11 @@ final class SubscribedResource implements XdsClientRegistry.Subscriber {
         return name;
     }
 
+    /** Whether the resource is built for a proxy as a whole, and not for one service. */
+    boolean isProxyWide() {
+        return name.service().isEmpty();
+    }
+
     XdsSubscription subscription() {
         return subscription;
     }

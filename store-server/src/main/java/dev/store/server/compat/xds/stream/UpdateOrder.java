@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.VersionedResource;
+import dev.store.server.compat.xds.sidecar.ProxyResources;
 import dev.store.server.compat.xds.v3.Cluster;
 import java.util.Collection;
 import java.util.List;
@@ -34,19 +35,23 @@ final class UpdateOrder {
     }
 
     /**
-     * Whether routes must wait. A proxy fails calls that are routed to a cluster whose endpoints it does not know yet.
+     * Whether routes or listeners must wait. A proxy fails calls that are routed to a cluster whose endpoints it does not know yet.
      */
     boolean waitsForClusters(AckState ackState) {
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
-        if (ackState.kind() != ResourceKind.ROUTES || clusters == null || !clusters.isWildcard()) {
+        boolean leadsToClusters = ackState.kind() == ResourceKind.ROUTES
+                // A TCP listener names its clusters itself. A proxy asks for its first listeners when its clusters are
+                // ready.
+                || (ackState.kind() == ResourceKind.LISTENER && ackState.hasResponded());
+        if (!leadsToClusters || clusters == null || !clusters.isWildcard()) {
             return false;
         }
         AckState endpoints = ackStates.get(ResourceKind.ENDPOINTS);
         boolean requested = clusters.hasNack()
-                || (endpoints == null
-                        ? clusters.subscription().size() == 0
-                        : clusters.subscription().names().stream()
-                                .allMatch(name -> isRequested(endpoints, name) || clusters.hasRejected(name)));
+                || clusters.subscription().names().stream()
+                        .allMatch(name -> name.startsWith(ProxyResources.STATIC_CLUSTER)
+                                || (endpoints != null && isRequested(endpoints, name))
+                                || clusters.hasRejected(name));
         // One route table is in flight at a time, so that a rejection is attributed to the right policies.
         return !ackState.isSettled()
                 || !clusters.isSettled()
@@ -59,8 +64,13 @@ final class UpdateOrder {
         return names.contains(cluster) || names.contains(ResourceName.encrypted(cluster));
     }
 
-    /** Whether the proxy has accepted the newest routes, and so no longer needs the clusters of older ones. */
+    /** Whether the proxy has accepted the newest routes and listeners, and so no longer needs the clusters of older ones. */
     boolean hasNewestRoutes() {
+        AckState listeners = ackStates.get(ResourceKind.LISTENER);
+        if (listeners != null
+                && (!listeners.isSettled() || listeners.subscription().isDue())) {
+            return false;
+        }
         AckState routes = ackStates.get(ResourceKind.ROUTES);
         if (routes == null) {
             // A client that reconnects requests all its resource types before it acknowledges any.

@@ -1,0 +1,55 @@
+package dev.store.server.compat.xds.sidecar;
+
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.VersionedResource;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The xDS resources that are built for one proxy as a whole, as opposed to those that describe one service. Only the serial task
+ * (pump) of the proxy's stream calls these methods.
+ */
+public interface ProxyResources {
+    /** The prefix of the names of clusters that are not services and need no endpoints from xDS. No service can have such a name. */
+    String STATIC_CLUSTER = "store+";
+
+    /** The namespaces whose services and policies affect the resources. The set may change with {@link #invalidate}. */
+    Set<String> namespaces();
+
+    /** Services, policies or permissions may have changed. */
+    void invalidate();
+
+    /** The names of the listeners that the proxy should have now. */
+    Set<String> listeners();
+
+    /** The names of the clusters that the listeners and routes lead to. */
+    Set<String> clusters();
+
+    /** Whether this object builds a route table or filter of this name. It always builds the listeners and the static clusters. */
+    boolean owns(ResourceKind kind, String name);
+
+    /** A resource that this object builds; null if there is none of this name now. */
+    @Nullable
+    VersionedResource resource(ResourceKind kind, String name);
+
+    /** The proxy has this version of a route table from an earlier stream. */
+    default void restoreRoutes(String name, String version) {}
+
+    /** A route table was sent in the response with this nonce. */
+    default void sentRoutes(String name, String nonce) {}
+
+    /**
+     * Applies the proxy's ACK or NACK of route tables, and returns whether the resources must be planned again.
+     *
+     * @param error null for an ACK
+     */
+    default boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
+        return false;
+    }
+
+    /** The policies that the proxy has rejected. */
+    default Stream<Rejection> rejections() {
+        return Stream.empty();
+    }
+}

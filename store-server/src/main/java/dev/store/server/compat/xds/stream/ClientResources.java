@@ -1,0 +1,104 @@
+package dev.store.server.compat.xds.stream;
+
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.Caller;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.compat.xds.resource.NodeInfo;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.VersionedResource;
+import dev.store.server.compat.xds.sidecar.OutboundResources;
+import dev.store.server.compat.xds.sidecar.ProxyResources;
+import dev.store.server.compat.xds.sidecar.SidecarScope;
+import dev.store.server.compat.xds.v3.Node;
+import dev.store.server.core.auth.ReadFilter;
+import dev.store.server.core.canary.CanaryCandidate;
+import org.jspecify.annotations.Nullable;
+
+/** The resources as one xDS client sees them, given its node identity, its permissions and the canary releases that select it. */
+final class ClientResources {
+    private final Caller caller;
+    private final XdsContext context;
+    private final ReadFilter filter;
+    private final NodeInfo nodeInfo;
+    private final CanaryCandidate client;
+    private final @Nullable ProxyResources proxy;
+
+    /** @param node the identity that the client sent with its first request */
+    ClientResources(Node node, Caller caller, XdsContext context, ReadFilter filter) {
+        this.caller = caller;
+        this.context = context;
+        this.filter = filter;
+        String namespace = caller.in(NodeInfo.metadataString(node, "namespace")).namespace();
+        client = NodeInfo.instance(node, caller.address());
+        nodeInfo = NodeInfo.of(node, namespace, context.secrets().has(caller));
+        proxy = nodeInfo.isProxy() ? proxy(node) : null;
+    }
+
+    private ProxyResources proxy(Node node) {
+        return new OutboundResources(
+                SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable);
+    }
+
+    NodeInfo nodeInfo() {
+        return nodeInfo;
+    }
+
+    /** The resources that are built for this client as a whole; null if it is a gRPC application. */
+    @Nullable
+    ProxyResources proxy() {
+        return proxy;
+    }
+
+    /** Parses the name of a resource; null if it is invalid. */
+    @Nullable
+    ResourceName name(ResourceKind kind, String written) {
+        if (kind == ResourceKind.SECRET) {
+            return ResourceName.ofSecret(written);
+        }
+        if (isProxyWide(kind, written)) {
+            return ResourceName.ofAll(written, nodeInfo.namespace());
+        }
+        return kind == ResourceKind.FILTER ? null : context.resources().name(written, nodeInfo.namespace());
+    }
+
+    private boolean isProxyWide(ResourceKind kind, String name) {
+        return proxy != null
+                && switch (kind) {
+                    case LISTENER -> proxy.listeners().contains(name);
+                    case CLUSTER -> name.startsWith(ProxyResources.STATIC_CLUSTER);
+                    case FILTER, ROUTES -> proxy.owns(kind, name);
+                    case SECRET, ENDPOINTS -> false;
+                };
+    }
+
+    /** A resource as the client sees it now; null while it is not ready. */
+    @Nullable
+    VersionedResource resource(ResourceKind kind, SubscribedResource item) {
+        ResourceName name = item.name();
+        if (item.sent() != null && isDropped(name)) {
+            // Calls still go there until the client has the routes of the policy that dropped the subset.
+            return item.sent();
+        }
+        if (kind == ResourceKind.SECRET) {
+            return context.secrets().get(name.written(), caller);
+        }
+        if (proxy != null && name.service().isEmpty()) {
+            return proxy.resource(kind, name.written());
+        }
+        return kind == ResourceKind.ROUTES
+                ? context.resources().routes(name, nodeInfo, client, this::isReadable)
+                : context.resources().get(kind, name, nodeInfo, client, isReadable(name));
+    }
+
+    /** Whether a name refers to a subset that its policy no longer has. */
+    boolean isDropped(@Nullable ResourceName name) {
+        return name != null && context.resources().lacksSubset(name, client) && isReadable(name);
+    }
+
+    private boolean isReadable(ResourceName name) {
+        return filter.allows(RequiredPermission.read(
+                AccessKind.ACCESS_KIND_SERVICES, name.namespace(), NameRange.of(name.service())));
+    }
+}

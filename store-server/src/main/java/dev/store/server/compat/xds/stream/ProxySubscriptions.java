@@ -1,0 +1,144 @@
+package dev.store.server.compat.xds.stream;
+
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
+import dev.store.server.compat.xds.sidecar.ProxyResources;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscriptions that a member keeps on behalf of a proxy. A proxy asks for all listeners and clusters (wildcard), so the member
+ * decides which ones it gets, and follows the namespaces that affect them. Only the serial task (pump) of the proxy's stream uses it.
+ */
+final class ProxySubscriptions {
+    private final AdsStream<?, ?> stream;
+    private final ProxyResources proxy;
+    private final Map<ResourceKind, AckState> ackStates;
+    private final XdsClientRegistry registry;
+    private final XdsClientRegistry.Subscriber subscriber;
+
+    /** The clusters that stay only until the proxy has the routes and listeners that no longer lead to them. */
+    private final Set<String> obsolete = new HashSet<>();
+
+    private Set<String> namespaces = Set.of();
+
+    ProxySubscriptions(
+            AdsStream<?, ?> stream,
+            ProxyResources proxy,
+            Map<ResourceKind, AckState> ackStates,
+            XdsClientRegistry registry) {
+        this.stream = stream;
+        this.proxy = proxy;
+        this.ackStates = ackStates;
+        this.registry = registry;
+        this.subscriber = stream::namespaceChanged;
+    }
+
+    ProxyResources resources() {
+        return proxy;
+    }
+
+    /** Subscribes to the changes that affect the proxy. Must be called before its resources are planned. */
+    void followNamespaces() {
+        Set<String> before = namespaces;
+        if (!before.equals(proxy.namespaces())) {
+            namespaces = Set.copyOf(proxy.namespaces());
+            namespaces.stream()
+                    .filter(name -> !before.contains(name))
+                    .forEach(name -> registry.subscribe(new ServiceKey(name, ""), subscriber));
+            before.stream().filter(name -> !namespaces.contains(name)).forEach(this::unfollow);
+            proxy.invalidate();
+        }
+    }
+
+    private void unfollow(String namespace) {
+        registry.unsubscribe(new ServiceKey(namespace, ""), subscriber);
+    }
+
+    /** Plans the proxy's resources again, because services, policies or permissions may have changed. */
+    void replan() {
+        proxy.invalidate();
+        followNamespaces();
+        subscribeToWanted();
+        // Mark the resources as changed now. Their own notification may come only in the next run of the pump, when the
+        // old
+        // clusters would already be gone.
+        for (AckState ackState : ackStates.values()) {
+            XdsSubscription subscription = ackState.subscription();
+            switch (ackState.kind()) {
+                case LISTENER, FILTER, ROUTES -> subscription.allChanged();
+                case CLUSTER ->
+                    subscription.items().stream()
+                            .filter(SubscribedResource::isProxyWide)
+                            .forEach(subscription::changed);
+                case SECRET, ENDPOINTS -> {}
+            }
+        }
+    }
+
+    /** Subscribes to the listeners and clusters that the proxy should have now. */
+    void subscribeToWanted() {
+        AckState clusters = wildcard(ResourceKind.CLUSTER);
+        if (clusters != null) {
+            Set<String> wanted = proxy.clusters();
+            obsolete.clear();
+            obsolete.addAll(clusters.subscription().names());
+            obsolete.removeAll(wanted);
+            wanted.forEach(name -> stream.subscribe(clusters, name));
+        }
+        AckState listeners = wildcard(ResourceKind.LISTENER);
+        if (listeners != null) {
+            Set<String> wanted = proxy.listeners();
+            List.copyOf(listeners.subscription().names()).stream()
+                    .filter(name -> !wanted.contains(name))
+                    .forEach(name -> remove(listeners, name));
+            wanted.forEach(name -> stream.subscribe(listeners, name));
+        }
+    }
+
+    private @Nullable AckState wildcard(ResourceKind kind) {
+        AckState ackState = ackStates.get(kind);
+        return ackState != null && ackState.isWildcard() ? ackState : null;
+    }
+
+    /** Records that the proxy has a resource from an earlier stream, which must be removed if it is no longer wanted. */
+    void restore(AckState ackState, String name) {
+        XdsSubscription subscription = ackState.subscription();
+        if (!ackState.isWildcard() || subscription.names().contains(name)) {
+            return;
+        }
+        if (ackState.kind() == ResourceKind.LISTENER) {
+            subscription.retryRemoval(List.of(name));
+            return;
+        }
+        stream.subscribe(ackState, name);
+        if (subscription.names().contains(name)) {
+            obsolete.add(name);
+        }
+    }
+
+    /** Removes the clusters that nothing leads to any more, and returns whether there were any. */
+    boolean removeObsolete(UpdateOrder order) {
+        AckState clusters = ackStates.get(ResourceKind.CLUSTER);
+        if (obsolete.isEmpty() || clusters == null || !order.hasNewestRoutes()) {
+            return false;
+        }
+        obsolete.forEach(name -> remove(clusters, name));
+        obsolete.clear();
+        return true;
+    }
+
+    private void remove(AckState ackState, String name) {
+        SubscribedResource gone = stream.unsubscribe(ackState, name);
+        if (gone != null) {
+            ackState.subscription().reportRemoval(gone);
+        }
+    }
+
+    void release() {
+        namespaces.forEach(this::unfollow);
+    }
+}
