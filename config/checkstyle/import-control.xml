@@ -60,7 +60,12 @@
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
 
-    <subpackage name="(core|settings|console)" regex="true">
+    <subpackage name="(core|settings)" regex="true">
+      <allow pkg="dev\.store\.server\.(core|settings|testing)" regex="true"/>
+      <disallow pkg="dev.store.server"/>
+    </subpackage>
+    <subpackage name="console">
+      <allow pkg="dev.store.server.console"/>
       <allow pkg="dev\.store\.server\.(core|settings|testing)" regex="true"/>
       <disallow pkg="dev.store.server"/>
     </subpackage>

@@ -15,6 +15,7 @@ import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServerReflectionServices;
 import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.core.health.HealthProbes;
+import dev.store.server.core.http.AllowedHosts;
 import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
@@ -112,7 +113,7 @@ public final class StoreServer implements AutoCloseable {
         grpc.addInternal(new PeerCallbackService(members.guard()))
                 .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
         ServerContext context = context(authorizer, statusReporter(grpc));
-        HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls);
+        HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
         routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets());
         tracing = new NodeTracing(settings);
         tracing.install(grpc, routes, replica);

@@ -4,6 +4,7 @@ import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsSection;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,8 +12,9 @@ import java.util.Optional;
  *
  * @param listen the address to listen on; empty for no HTTP port
  * @param chosen whether the address was set explicitly, in which case the node does not start without the port
+ * @param allowedHosts further host names under which browsers may reach the node
  */
-public record HttpSettings(Optional<Endpoint> listen, boolean chosen) {
+public record HttpSettings(Optional<Endpoint> listen, boolean chosen, List<String> allowedHosts) {
     private static final int AFTER_CLIENTS = 2;
 
     static final SettingsSection SECTION = new SettingsSection("http");
@@ -25,7 +27,31 @@ public record HttpSettings(Optional<Endpoint> listen, boolean chosen) {
                     + " default port is local to this machine, and is skipped if it is in use. An empty value"
                     + " disables the port.");
 
+    private static final Setting<List<String>> ALLOWED_HOSTS = SECTION.setting(
+            "allowed-hosts",
+            SettingType.listOf("host names", HttpSettings::hostName),
+            "",
+            "Host names under which browsers may reach this node, on any port, such as the name of a reverse proxy."
+                    + " Pages from these hosts are trusted. IP addresses, localhost and the node's advertised names"
+                    + " need not be listed. Other programs than browsers may use any name.");
+
+    /** Creates settings without further allowed hosts. */
+    public HttpSettings(Optional<Endpoint> listen, boolean chosen) {
+        this(listen, chosen, List.of());
+    }
+
     HttpSettings(SettingValues values) {
-        this(values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)), values.isSet(LISTEN));
+        this(
+                values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)),
+                values.isSet(LISTEN),
+                values.get(ALLOWED_HOSTS));
+    }
+
+    private static String hostName(String text) {
+        if (!text.matches("[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}]")) {
+            throw new IllegalArgumentException(
+                    "host names such as store.example.com, without scheme, port or wildcard");
+        }
+        return text;
     }
 }

@@ -159,6 +159,7 @@ public class SettingsLoaderTest {
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(6)),
                         new HttpSettings(Optional.of(new Endpoint("0.0.0.0", 8)), true),
+                        new ConsoleSettings(true),
                         new DnsSettings(Optional.of(new Endpoint("0.0.0.0", 9)), true, Duration.ofSeconds(5)),
                         new ConsulSettings(Optional.of("eu-1")),
                         new RaftSettings(

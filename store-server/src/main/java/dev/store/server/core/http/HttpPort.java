@@ -54,6 +54,7 @@ public final class HttpPort {
     private final GrpcPort grpc;
     private final BooleanSupplier ready;
     private final @Nullable NodeTls tls;
+    private AllowedHosts hosts = AllowedHosts.LOCAL;
 
     /** Creates a port without TLS. */
     public HttpPort(GrpcPort grpc, BooleanSupplier ready) {
@@ -79,6 +80,12 @@ public final class HttpPort {
         return this;
     }
 
+    /** Sets the host names under which browsers may reach the port. */
+    public HttpPort allowHosts(AllowedHosts allowed) {
+        hosts = allowed;
+        return this;
+    }
+
     /** Adds a decorator around all routes. */
     public void decorate(UnaryOperator<HttpService> around) {
         decorators.add(around);
@@ -96,26 +103,29 @@ public final class HttpPort {
             }
             EarlyHalfClose.install(pipeline.channel());
         });
-        return start(builder, new InetSocketAddress(listen.host(), listen.port()));
+        return start(builder, new InetSocketAddress(listen.host(), listen.port()), true);
     }
 
     /**
      * Starts the server for connections that the client port and the default HTTP port {@linkplain HttpHandover hand over}.
-     * Requests from web pages are refused, see {@link OriginFilter}. Armeria cannot run without a listening socket, so it gets a
+     * Web pages may use only the routes that {@linkplain Routes#allowOwnPages allow it}. Armeria cannot run without a listening socket, so it gets a
      * random loopback port, on which every connection is closed before a byte is read.
      */
     HttpServer startForHandover() throws IOException {
-        ServerBuilder builder = Server.builder()
-                .decorator(OriginFilter::new)
-                .childChannelPipelineCustomizer(pipeline -> {
-                    if (!HttpHandover.wasHandedOver(pipeline.channel())) {
-                        var unused = pipeline.channel().close();
-                    }
-                });
-        return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
+            if (!HttpHandover.wasHandedOver(pipeline.channel())) {
+                var unused = pipeline.channel().close();
+            }
+        });
+        return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false);
     }
 
-    private HttpServer start(ServerBuilder builder, InetSocketAddress listen) throws IOException {
+    /**
+     * Starts a server.
+     *
+     * @param chosen whether the operator chose the address, in which case the node's own pages may use all routes
+     */
+    private HttpServer start(ServerBuilder builder, InetSocketAddress listen, boolean chosen) throws IOException {
         AdapterCalls calls = new AdapterCalls(grpc);
         FastShutdownEventLoops accepting = new FastShutdownEventLoops("store-http-accept");
         builder.port(listen, SessionProtocol.HTTP)
@@ -138,10 +148,11 @@ public final class HttpPort {
                 // Nothing reads Armeria's metrics, and an empty composite registry discards them. With a shared
                 // registry, a second server would log warnings.
                 .meterRegistry(new CompositeMeterRegistry());
+        Routes routes = new Routes(builder, calls).addPublic("/health", health());
+        builder.decorator(service -> new OriginFilter(service, hosts, path -> chosen || routes.allowsOwnPages(path)));
         decorators.forEach(builder::decorator);
         builder.decorator(RequestMemory::new);
         builder.decorator(service -> new RequestSizeLimit(service, MAX_REQUEST_BYTES));
-        Routes routes = new Routes(builder, calls).addPublic("/health", health());
         adapters.forEach(adapter -> adapter.open(routes, calls));
         routes.close();
         Server server = builder.build();

@@ -131,13 +131,22 @@ public final class LargeHttpResponses {
     /** Charges the memory budget and releases the permit, for a route that writes its response itself. */
     public static void hold(ServiceRequestContext request, int bytes) {
         if (bytes >= BYTES) {
-            ResponseMemory memory = ResponseMemory.ofProcess();
-            ResponseMemory.Reservation held = memory.hold(bytes, () -> disconnect(request));
+            Runnable release = reserve(request, bytes);
             // A response completes as soon as it is in the connection's buffer. The request log completes only when
             // that buffer has been written.
-            var unused = request.log().whenComplete().thenRun(() -> memory.release(held));
+            var unused = request.log().whenComplete().thenRun(release);
         }
         PERMITS.release(request);
+    }
+
+    /** Charges a part of a response to the memory budget. Returns the action that releases it. */
+    public static Runnable reserve(ServiceRequestContext request, int bytes) {
+        if (bytes < BYTES) {
+            return () -> {};
+        }
+        ResponseMemory memory = ResponseMemory.ofProcess();
+        ResponseMemory.Reservation held = memory.hold(bytes, () -> disconnect(request));
+        return () -> memory.release(held);
     }
 
     private static void disconnect(ServiceRequestContext request) {

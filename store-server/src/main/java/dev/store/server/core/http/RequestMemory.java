@@ -53,7 +53,7 @@ final class RequestMemory extends SimpleDecoratingHttpService {
         context.updateRequest(counted);
         return unwrap().serve(context, counted)
                 .recover(failure -> GrpcErrors.unwrap(failure) instanceof StoreException refusal
-                        ? HttpErrors.response(GrpcErrors.toGrpc(refusal).getStatus())
+                        ? ApiErrors.refusal(context, refusal)
                         : HttpResponse.ofFailure(failure));
     }
 

@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.util.SafeCloseable;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
+import dev.store.api.error.ErrorCode;
 import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 
@@ -36,11 +37,12 @@ final class RequestSizeLimit extends SimpleDecoratingHttpService {
             return unwrap().serve(context, request);
         }
         request.subscribe(new DiscardingSubscriber());
+        String message = "request: " + length + " bytes (expected: at most " + maxBytes + ")";
+        HttpStatus status = HttpStatus.REQUEST_ENTITY_TOO_LARGE;
         return HttpResponse.of(request.whenComplete()
-                .thenApply(done -> HttpResponse.of(
-                        HttpStatus.REQUEST_ENTITY_TOO_LARGE,
-                        MediaType.PLAIN_TEXT_UTF_8,
-                        "request: " + length + " bytes (expected: at most " + maxBytes + ")")));
+                .thenApply(done -> ApiErrors.appliesTo(context)
+                        ? ApiErrors.response(status, ErrorCode.TOO_LARGE, message)
+                        : HttpResponse.of(status, MediaType.PLAIN_TEXT_UTF_8, message)));
     }
 
     private static final class DiscardingSubscriber implements Subscriber<HttpObject> {

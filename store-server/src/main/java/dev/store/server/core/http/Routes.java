@@ -1,11 +1,16 @@
 package dev.store.server.core.http;
 
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.access.RequiredPermission;
@@ -26,6 +31,7 @@ public final class Routes {
     private final AdapterCalls calls;
     private final BasicAuthenticator logins;
     private final List<String> paths = new ArrayList<>();
+    private final List<String> ownPagePrefixes = new ArrayList<>();
     private final AtomicInteger inFlight = new AtomicInteger();
 
     Routes(ServerBuilder server, AdapterCalls calls) {
@@ -82,12 +88,46 @@ public final class Routes {
         return this;
     }
 
+    /** Lets pages of the node's own origin request the paths with this prefix on every port, see {@link OriginFilter}. */
+    public Routes allowOwnPages(String prefix) {
+        ownPagePrefixes.add(prefix);
+        return this;
+    }
+
+    /** Redirects a path to a relative location. */
+    public Routes redirect(String path, String location) {
+        server.service("exact:" + path, (context, request) -> redirectTo(location));
+        return this;
+    }
+
+    /** Redirects requests for a path that accept HTML. For other clients, the path does not exist. */
+    public Routes redirectBrowsers(String path, String location) {
+        HttpService service = (context, request) ->
+                request.headers().get(HttpHeaderNames.ACCEPT, "").contains("text/html")
+                        ? redirectTo(location)
+                        : notFound(context);
+        server.service("exact:" + path, service.decorate(this::guard));
+        return this;
+    }
+
+    private static HttpResponse redirectTo(String location) {
+        return HttpResponse.of(ResponseHeaders.of(HttpStatus.FOUND, HttpHeaderNames.LOCATION, location));
+    }
+
+    boolean allowsOwnPages(String path) {
+        return ownPagePrefixes.stream().anyMatch(path::startsWith);
+    }
+
     /** Adds the 404 response for all other paths. Call it last. */
     void close() {
-        HttpService nowhere = (context, request) -> HttpErrors.response(
+        HttpService nowhere = (context, request) -> notFound(context);
+        server.service("prefix:/", nowhere.decorate(this::guard));
+    }
+
+    private HttpResponse notFound(ServiceRequestContext context) {
+        return HttpErrors.response(
                 Status.Code.NOT_FOUND,
                 "path: " + context.path() + " (expected: one of " + String.join(", ", paths) + ")");
-        server.service("prefix:/", nowhere.decorate(this::guard));
     }
 
     private HttpResponse guard(HttpService service, ServiceRequestContext context, HttpRequest request)
@@ -96,9 +136,12 @@ public final class Routes {
         context.mutateAdditionalResponseHeaders(headers -> headers.set("x-content-type-options", "nosniff"));
         if (inFlight.incrementAndGet() > MAX_IN_FLIGHT) {
             inFlight.decrementAndGet();
-            return HttpErrors.response(
-                    Status.Code.RESOURCE_EXHAUSTED,
-                    "calls in flight: more than " + MAX_IN_FLIGHT + " (expected: at most " + MAX_IN_FLIGHT + ")");
+            return ApiErrors.refusal(
+                    context,
+                    new StoreException(
+                            ErrorCode.OVERLOADED,
+                            "calls in flight: more than " + MAX_IN_FLIGHT + " (expected: at most " + MAX_IN_FLIGHT
+                                    + ")"));
         }
         var unused = context.log().whenComplete().thenRun(inFlight::decrementAndGet);
         String credentials = BasicAuthenticator.credentials(request);
@@ -108,6 +151,6 @@ public final class Routes {
         return HttpResponse.of(logins.logIn(context, request, credentials)
                 .handle((authenticated, failure) -> failure == null
                         ? PermissionChecks.requireCheck(calls, context, served(service, context, authenticated))
-                        : HttpErrors.response(GrpcErrors.toGrpc(failure).getStatus())));
+                        : ApiErrors.refusal(context, failure)));
     }
 }

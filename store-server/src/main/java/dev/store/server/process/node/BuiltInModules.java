@@ -6,6 +6,7 @@ import dev.store.server.compat.etcd.EtcdModule;
 import dev.store.server.compat.eureka.EurekaModule;
 import dev.store.server.compat.spring.SpringModule;
 import dev.store.server.compat.xds.XdsModule;
+import dev.store.server.console.ConsoleModule;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.traffic.PolicyParser;
@@ -40,6 +41,7 @@ public final class BuiltInModules {
                 new AccessModule(),
                 new AuditModule(),
                 new QuotaModule(),
+                new ConsoleModule(),
                 new EtcdModule(),
                 new ConsulModule(services.known()),
                 new SpringModule(),

@@ -2,14 +2,11 @@ package dev.store.server.compat.etcd.json;
 
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.Limits;
@@ -43,9 +40,6 @@ import java.util.concurrent.CompletableFuture;
  * long as the client waits.
  */
 final class EtcdGateway implements HttpService {
-    /** A response of this size or larger is serialized off the event loops. */
-    private static final int LARGE_BYTES = 256 << 10;
-
     /** A transaction that returns no more values than this has a response of a few MiB at most. */
     private static final int FEW_VALUES = 4;
 
@@ -93,14 +87,14 @@ final class EtcdGateway implements HttpService {
         if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
             return unaryResponse(LargeHttpResponses.withPermit(
                     context, () -> AdapterCalls.call(newCall(context, method), requests.get(0))
-                            .thenCompose(response -> written(context, response))));
+                            .thenCompose(response -> JsonMessages.PRINTER.respond(context, response))));
         }
         ClientCall<Message, Message> call = newCall(context, method);
         HttpResponse response =
                 switch (method.getType()) {
                     case UNARY ->
-                        unaryResponse(
-                                AdapterCalls.call(call, requests.get(0)).thenCompose(reply -> written(context, reply)));
+                        unaryResponse(AdapterCalls.call(call, requests.get(0))
+                                .thenCompose(reply -> JsonMessages.PRINTER.respond(context, reply)));
                     default -> stream(method, call, requests);
                 };
         // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.
@@ -147,30 +141,6 @@ final class EtcdGateway implements HttpService {
             Status status = GrpcErrors.toGrpc(failure).getStatus();
             return HttpErrors.response(httpStatus(status.getCode()), status.getCode(), text(status));
         }));
-    }
-
-    private static CompletableFuture<HttpResponse> written(ServiceRequestContext context, Message message) {
-        // Serializing a large response on the event loop would delay all its connections.
-        return message.getSerializedSize() < LARGE_BYTES
-                ? CompletableFuture.completedFuture(write(context, message))
-                : CompletableFuture.supplyAsync(() -> write(context, message), context.blockingTaskExecutor());
-    }
-
-    private static HttpResponse write(ServiceRequestContext context, Message message) {
-        List<HttpData> parts = JsonMessages.encode(message);
-        int bytes = parts.stream().mapToInt(HttpData::length).sum();
-        LargeHttpResponses.hold(context, bytes);
-        HttpResponseWriter out = HttpResponse.streaming();
-        // Fails if the client has disconnected.
-        boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
-                .contentType(MediaType.JSON)
-                .contentLength(bytes)
-                .build());
-        for (HttpData part : parts) {
-            wanted = wanted && out.tryWrite(part);
-        }
-        out.close();
-        return out;
     }
 
     private static HttpResponse stream(

@@ -36,7 +36,7 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
     @Override
     public void onNext(Message message) {
         writeHeaders(HttpStatus.OK);
-        if (out.tryWrite(HttpData.ofUtf8("{\"result\":" + JsonMessages.print(message) + "}\n"))) {
+        if (out.tryWrite(HttpData.ofUtf8("{\"result\":" + JsonMessages.PRINTER.print(message) + "}\n"))) {
             var unused = out.whenConsumed().thenRun(this::requestNext);
         }
     }

@@ -7,17 +7,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import com.linecorp.armeria.common.HttpData;
 import dev.store.server.core.http.JsonErrors;
+import dev.store.server.core.http.ProtoJson;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -25,78 +20,12 @@ import java.util.List;
  * strings, and default values omitted.
  */
 final class JsonMessages {
-    private static final JsonFormat.Printer PRINTER =
-            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+    static final ProtoJson PRINTER = new ProtoJson(JsonFormat.printer());
+
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private JsonMessages() {}
-
-    static String print(Message message) {
-        try {
-            return PRINTER.print(message);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("cannot write the response as JSON", e);
-        }
-    }
-
-    /** Like {@link #print}, but in chunks. In one piece, a large response would be in memory three times. */
-    static List<HttpData> encode(Message message) {
-        ChunkedOutput parts = new ChunkedOutput();
-        try (Writer writer = new OutputStreamWriter(parts, StandardCharsets.UTF_8)) {
-            PRINTER.appendTo(message, writer);
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot write the response as JSON", e);
-        }
-        return parts.done;
-    }
-
-    /** Collects the output in chunks of limited length. */
-    private static final class ChunkedOutput extends OutputStream {
-        private static final int BYTES = 64 << 10;
-
-        private final List<HttpData> done = new ArrayList<>();
-        private byte[] part = new byte[1 << 10];
-        private int length;
-
-        @Override
-        public void write(int b) {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int count) {
-            int written = 0;
-            while (written < count) {
-                if (length == part.length) {
-                    grow();
-                }
-                int now = Math.min(count - written, part.length - length);
-                System.arraycopy(bytes, from + written, part, length, now);
-                length += now;
-                written += now;
-            }
-        }
-
-        private void grow() {
-            if (part.length < BYTES) {
-                part = Arrays.copyOf(part, 2 * part.length);
-            } else {
-                finish();
-                part = new byte[BYTES];
-            }
-        }
-
-        private void finish() {
-            done.add(HttpData.wrap(part, 0, length));
-            length = 0;
-        }
-
-        @Override
-        public void close() {
-            finish();
-        }
-    }
 
     /**
      * Parses a body as a sequence of JSON requests. An empty body is one empty request.
