@@ -144,6 +144,9 @@ public final class Limits {
 
     /** Most resources of one type that an xDS client subscribes to on a stream. */
     public static final int XDS_RESOURCES = 10_000;
+
+    /** Clients that a rollout status lists by name. All clients are counted. */
+    public static final int XDS_ROLLOUT_CLIENTS = 100;
     /** Longest group or name of a configuration entry, in characters. */
     public static final int CONFIG_NAME_CHARACTERS = 128;
 

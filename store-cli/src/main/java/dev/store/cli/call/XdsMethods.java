@@ -6,6 +6,8 @@ import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsBootstrapResponse;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsDumpResponse;
+import dev.store.api.v1.XdsRolloutRequest;
+import dev.store.api.v1.XdsRolloutResponse;
 
 /** The gRPC method descriptors of the Xds service. {@link Methods} explains why they are not generated. */
 public final class XdsMethods {
@@ -17,6 +19,10 @@ public final class XdsMethods {
 
     public static Method<XdsDumpRequest, XdsDumpResponse> dump() {
         return new Method<>("/store.v1.Xds/Dump", XdsDumpResponse.parser(), Method.Effect.READ);
+    }
+
+    public static Method<XdsRolloutRequest, XdsRolloutResponse> rollout() {
+        return new Method<>("/store.v1.Xds/Rollout", XdsRolloutResponse.parser(), Method.Effect.READ);
     }
 
     public static Method<XdsBootstrapRequest, XdsBootstrapResponse> bootstrap() {

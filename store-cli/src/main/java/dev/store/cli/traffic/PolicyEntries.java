@@ -5,6 +5,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Method;
 import dev.store.cli.command.CallCommand;
@@ -13,6 +14,7 @@ import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Maps traffic policies to the configuration entries that store them, and prints the results of policy changes. */
 final class PolicyEntries {
@@ -45,17 +47,30 @@ final class PolicyEntries {
         }
     }
 
+    /** Describes a published change for {@code --wait}. */
+    private static XdsRolloutRequest change(String namespace, long revision, List<ConfigOutcome> outcomes) {
+        return XdsRolloutRequest.newBuilder()
+                .setNamespace(namespace)
+                .setRevision(revision)
+                .addAllServices(outcomes.stream()
+                        .map(outcome -> outcome.getKey().getName())
+                        .toList())
+                .build();
+    }
+
     /**
-     * Prints the result of a policy change.
+     * Prints the result of a policy change, and returns the exit code.
      *
      * @param notes additional remarks for the user, by service
+     * @param rollout waits for the clients; text output shows the new versions before that
      */
-    static void print(
+    static int print(
             CallCommand command,
             long revision,
             List<ConfigOutcome> outcomes,
             boolean dryRun,
-            Map<String, List<String>> notes)
+            Map<String, List<String>> notes,
+            Function<XdsRolloutRequest, RolloutReport> rollout)
             throws IOException {
         if (command.json()) {
             Json json = new Json()
@@ -77,8 +92,9 @@ final class PolicyEntries {
                 notes.getOrDefault(service, List.of()).forEach(json::element);
                 json.endArray().endObject();
             }
-            command.context.println(json.endArray().endObject().take());
-            return;
+            RolloutReport report = rollout.apply(change(command.namespace(), revision, outcomes));
+            command.context.println(report.addTo(json.endArray()).endObject().take());
+            return report.exitCode();
         }
         for (ConfigOutcome outcome : outcomes) {
             String service = outcome.getKey().getName();
@@ -94,5 +110,9 @@ final class PolicyEntries {
                 command.context.println("  note: " + ConfigText.escapeForTerminal(command.context, note));
             }
         }
+        command.context.out().flush();
+        RolloutReport report = rollout.apply(change(command.namespace(), revision, outcomes));
+        report.print(command.context);
+        return report.exitCode();
     }
 }

@@ -15,7 +15,6 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.configuration.ChangeAuthorOptions;
-import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +39,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store traffic apply -f payments.yaml",
             "  store traffic apply -f payments.yaml --dry-run     shows what would change",
+            "  store traffic apply -f payments.yaml --wait        fails if a proxy rejects it",
             "  store traffic apply payments -f canary.yaml        if the file names no service"
         })
 final class TrafficApply extends CallCommand {
@@ -64,12 +64,16 @@ final class TrafficApply extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final RolloutWait wait = new RolloutWait();
+
     TrafficApply(Context context) {
         super(context);
     }
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        wait.check(dryRun);
         if (file.isEmpty()) {
             boolean isFile = service != null && service.contains(".");
             throw new IllegalArgumentException("no file (expected: -f " + (isFile ? service : "FILE") + ")");
@@ -98,8 +102,13 @@ final class TrafficApply extends CallCommand {
         for (PolicyFile.Policy policy : policies) {
             notes.put(policy.service(), notes(client, policy));
         }
-        PolicyEntries.print(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun, notes);
-        return ExitCode.OK;
+        return PolicyEntries.print(
+                this,
+                response.getHeader().getRevision(),
+                response.getOutcomesList(),
+                dryRun,
+                notes,
+                change -> wait.await(client, change));
     }
 
     /**

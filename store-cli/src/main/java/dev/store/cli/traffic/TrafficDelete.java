@@ -9,7 +9,6 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.configuration.ChangeAuthorOptions;
-import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +28,16 @@ final class TrafficDelete extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final RolloutWait wait = new RolloutWait();
+
     TrafficDelete(Context context) {
         super(context);
     }
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        wait.check(false);
         ConfigDeleteRequest.Builder request = ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -43,7 +46,12 @@ final class TrafficDelete extends CallCommand {
         services.forEach(
                 service -> request.addDeletions(ConfigDeletion.newBuilder().setKey(PolicyEntries.key(service))));
         ConfigDeleteResponse response = PolicyEntries.call(client, ConfigMethods.delete(), request.build());
-        PolicyEntries.print(this, response.getHeader().getRevision(), response.getOutcomesList(), false, Map.of());
-        return ExitCode.OK;
+        return PolicyEntries.print(
+                this,
+                response.getHeader().getRevision(),
+                response.getOutcomesList(),
+                false,
+                Map.of(),
+                change -> wait.await(client, change));
     }
 }

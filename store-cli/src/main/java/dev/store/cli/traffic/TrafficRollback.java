@@ -11,7 +11,6 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.configuration.ChangeAuthorOptions;
-import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +42,16 @@ final class TrafficRollback extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final RolloutWait wait = new RolloutWait();
+
     TrafficRollback(Context context) {
         super(context);
     }
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        wait.check(false);
         ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
@@ -68,13 +71,13 @@ final class TrafficRollback extends CallCommand {
             request.setToVersion(previousStableVersion(history)).setExpectedVersion(history.getNewestVersion());
         }
         ConfigPublishResponse response = PolicyEntries.call(client, ConfigMethods.rollback(), request.build());
-        PolicyEntries.print(
+        return PolicyEntries.print(
                 this,
                 response.getHeader().getRevision(),
                 response.getOutcomesList(),
                 false,
-                Map.of(service, List.of("same content as version " + request.getToVersion())));
-        return ExitCode.OK;
+                Map.of(service, List.of("same content as version " + request.getToVersion())),
+                change -> wait.await(client, change));
     }
 
     /** Returns the last version before the newest that is neither a canary version nor a deletion. */

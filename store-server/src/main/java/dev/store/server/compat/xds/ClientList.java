@@ -5,8 +5,10 @@ import dev.store.api.v1.XdsClient;
 import dev.store.api.v1.XdsClientKind;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsResource;
+import dev.store.api.v1.XdsRolloutResponse;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.rollout.MemberRollout;
 import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.stream.AdsStream;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
@@ -14,6 +16,7 @@ import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.peer.v1.LocalClientsResponse;
 import dev.store.server.core.peer.v1.LocalDumpResponse;
 import dev.store.server.core.peer.v1.LocalResource;
+import dev.store.server.core.peer.v1.LocalRolloutRequest;
 import dev.store.server.core.peer.v1.XdsPeerGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
@@ -33,9 +36,16 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     private static final int SHOWN_REASON_CHARACTERS = 200;
 
     private final XdsClientRegistry registry;
+    private final MemberRollout rollout;
 
-    ClientList(XdsClientRegistry registry) {
+    ClientList(XdsClientRegistry registry, MemberRollout rollout) {
         this.registry = registry;
+        this.rollout = rollout;
+    }
+
+    @Override
+    public void localRollout(LocalRolloutRequest request, StreamObserver<XdsRolloutResponse> call) {
+        UnaryResponses.respond(call, () -> rollout.status(request));
     }
 
     @Override
@@ -118,7 +128,7 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     }
 
     /** A line for each resource or policy that clients reject, for the status of this member. */
-    List<String> summarizeRejections() {
+    static List<String> summarizeRejections(XdsClientRegistry registry) {
         Map<String, String> examples = new TreeMap<>();
         Map<String, Integer> clients = new HashMap<>();
         for (AdsStream<?, ?> stream : registry.all()) {

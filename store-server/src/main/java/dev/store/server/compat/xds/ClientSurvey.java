@@ -2,6 +2,7 @@ package dev.store.server.compat.xds;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
 import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.XdsPeerGrpc;
 import dev.store.server.core.peer.v1.XdsPeerGrpc.XdsPeerFutureStub;
@@ -37,10 +38,19 @@ final class ClientSurvey {
      */
     <A> CompletableFuture<List<ClusterSurvey.Result<A>>> query(
             Supplier<A> own, Function<XdsPeerFutureStub, ListenableFuture<A>> other) {
+        return queryAsync(() -> CompletableFuture.completedFuture(own.get()), other);
+    }
+
+    /** Collects the responses of all members, for a query that this member cannot answer at once. */
+    <A> CompletableFuture<List<ClusterSurvey.Result<A>>> queryAsync(
+            Supplier<CompletableFuture<A>> own, Function<XdsPeerFutureStub, ListenableFuture<A>> other) {
+        ReplicaInfo info = replica.info();
         return ClusterSurvey.all(
-                replica.info(),
-                own,
-                member -> other.apply(XdsPeerGrpc.newFutureStub(others.apply(member.clientEndpoint()))
-                        .withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)));
+                info,
+                member -> member.name().equals(info.name())
+                        ? own.get()
+                        : ClusterSurvey.adapt(
+                                other.apply(XdsPeerGrpc.newFutureStub(others.apply(member.clientEndpoint()))
+                                        .withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS))));
     }
 }

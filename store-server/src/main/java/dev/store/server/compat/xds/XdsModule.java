@@ -7,6 +7,8 @@ import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
+import dev.store.server.compat.xds.rollout.ClusterRollout;
+import dev.store.server.compat.xds.rollout.MemberRollout;
 import dev.store.server.compat.xds.stream.AdsService;
 import dev.store.server.compat.xds.stream.AdsStream;
 import dev.store.server.compat.xds.stream.LoadReports;
@@ -41,7 +43,6 @@ public final class XdsModule implements ServerModule {
     private final NackMetrics nacks = new NackMetrics();
     private final ServiceOutline outline;
     private final XdsClientRegistry registry;
-    private final ClientList clients;
     private final LoadReports reports;
     private volatile @Nullable ProxyCertificates certificates;
 
@@ -55,7 +56,6 @@ public final class XdsModule implements ServerModule {
         this.policies = policies;
         outline = new ServiceOutline(services, policies);
         registry = new XdsClientRegistry(outline, executor);
-        clients = new ClientList(registry);
         reports = new LoadReports(executor);
     }
 
@@ -84,12 +84,34 @@ public final class XdsModule implements ServerModule {
                 serverContext.authorizer(),
                 System::currentTimeMillis,
                 System::nanoTime);
-        ClientSurvey survey = new ClientSurvey(serverContext.replica(), serverContext.members()::channel);
         ports.grpc()
                 .add(new AdsService(context, serverContext.threads().watches()))
-                .add(reports)
+                .add(reports);
+        addAdministration(serverContext, ports);
+    }
+
+    /** Adds the service behind {@code store xds}, and the peer service that it calls on the other members. */
+    private void addAdministration(ServerContext serverContext, Ports ports) {
+        ClientSurvey survey = new ClientSurvey(serverContext.replica(), serverContext.members()::channel);
+        MemberRollout own = new MemberRollout(
+                registry,
+                serverContext.records(),
+                policies,
+                serverContext.threads().watches());
+        ClusterRollout rollout = new ClusterRollout(
+                request -> survey.queryAsync(() -> own.status(request), stub -> stub.localRollout(request)),
+                serverContext.records(),
+                serverContext.authorizer(),
+                serverContext.headers());
+        ClientList clients = new ClientList(registry, own);
+        ports.grpc()
                 .add(new XdsService(
-                        clients, survey, serverContext.authorizer(), serverContext.headers(), serverContext.replica()))
+                        clients,
+                        survey,
+                        serverContext.authorizer(),
+                        serverContext.headers(),
+                        serverContext.replica(),
+                        rollout))
                 .addInternal(clients);
     }
 
@@ -112,7 +134,7 @@ public final class XdsModule implements ServerModule {
     public List<String> problems() {
         ProxyCertificates proxyCertificates = certificates;
         List<String> problems = new ArrayList<>(proxyCertificates == null ? List.of() : proxyCertificates.problems());
-        problems.addAll(clients.summarizeRejections());
+        problems.addAll(ClientList.summarizeRejections(registry));
         return problems;
     }
 

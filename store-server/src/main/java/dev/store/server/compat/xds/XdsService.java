@@ -19,6 +19,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
+import dev.store.server.compat.xds.rollout.ClusterRollout;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.auth.ReadFilter;
@@ -44,8 +45,16 @@ final class XdsService implements BindableService {
     private final Authorizer authorizer;
     private final ResponseHeaders headers;
     private final Replica replica;
+    private final ClusterRollout rollout;
 
-    XdsService(ClientList own, ClientSurvey survey, Authorizer authorizer, ResponseHeaders headers, Replica replica) {
+    XdsService(
+            ClientList own,
+            ClientSurvey survey,
+            Authorizer authorizer,
+            ResponseHeaders headers,
+            Replica replica,
+            ClusterRollout rollout) {
+        this.rollout = rollout;
         this.own = own;
         this.survey = survey;
         this.authorizer = authorizer;
@@ -65,6 +74,7 @@ final class XdsService implements BindableService {
                         MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
                         this::dump)
                 .unary(XdsGrpc.getBootstrapMethod(), MethodPermission.anyPermission(), this::bootstrap)
+                .unary(XdsGrpc.getRolloutMethod(), ClusterRollout.PERMISSION, rollout::status)
                 .bound();
     }
 

@@ -43,7 +43,8 @@ public final class ClusterSurvey {
                         : adapt(remote.apply(member)));
     }
 
-    private static <T> CompletableFuture<T> adapt(ListenableFuture<T> call) {
+    /** Converts the result of a gRPC future stub. */
+    public static <T> CompletableFuture<T> adapt(ListenableFuture<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         FutureCallback<T> callback = new FutureCallback<>() {
             @Override

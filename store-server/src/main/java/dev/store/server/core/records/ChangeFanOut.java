@@ -1,11 +1,15 @@
 package dev.store.server.core.records;
 
 import dev.store.server.core.concurrent.SerialTask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +23,7 @@ import java.util.function.Consumer;
 public final class ChangeFanOut<K, S> {
     private final Map<K, Set<S>> subscribers = new ConcurrentHashMap<>();
     private final Set<K> changed = ConcurrentHashMap.newKeySet();
+    private final BlockingQueue<CompletableFuture<Void>> flushes = new LinkedBlockingQueue<>();
     private final SerialTask dispatcher;
     private final Consumer<K> onChange;
     private final Runnable onAllChanged;
@@ -42,7 +47,18 @@ public final class ChangeFanOut<K, S> {
         dispatcher.schedule();
     }
 
+    /** Completes once every change that was reported before this call has been dispatched. */
+    public CompletableFuture<Void> flush() {
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        flushes.add(flushed);
+        dispatcher.schedule();
+        return flushed;
+    }
+
     private void dispatch() {
+        // Taken before the changes, so that these include all that were reported before a flush.
+        List<CompletableFuture<Void>> waiting = new ArrayList<>();
+        flushes.drainTo(waiting);
         if (allChanged) {
             allChanged = false;
             onAllChanged.run();
@@ -52,6 +68,7 @@ public final class ChangeFanOut<K, S> {
             changed.remove(key);
             onChange.accept(key);
         }
+        waiting.forEach(flushed -> flushed.complete(null));
     }
 
     public void subscribe(K key, S subscriber) {

@@ -67,7 +67,7 @@ public final class ResolvedPolicy {
     }
 
     /** The services whose routes a policy continues with. */
-    static Stream<String> leadsTo(TrafficPolicy policy) {
+    public static Stream<String> leadsTo(TrafficPolicy policy) {
         return policy.getRoutesList().stream()
                 .flatMap(route -> route.getTargetsList().stream())
                 .filter(target ->

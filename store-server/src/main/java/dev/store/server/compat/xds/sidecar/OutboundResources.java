@@ -95,6 +95,12 @@ public final class OutboundResources implements ProxyResources {
                 : planned().filters.get(name);
     }
 
+    @Override
+    public boolean uses(ServiceKey service) {
+        // Without a plan, the service may be part of the next one.
+        return planned == null ? namespaces().contains(service.namespace()) : planned.policies.containsKey(service);
+    }
+
     private Planned planned() {
         Planned next = planned;
         while (next == null) {

@@ -134,7 +134,7 @@ final class PolicyIsolation {
                         key -> new Blame(
                                 Math.abs(variant.getRevision()),
                                 new HashSet<>(),
-                                new Rejection(ResourceKind.ROUTES, culprit, reason, atMs)))
+                                new Rejection(ResourceKind.ROUTES, culprit, reason, atMs, serviceKey)))
                 .variants
                 .add(variant.getRevision());
     }

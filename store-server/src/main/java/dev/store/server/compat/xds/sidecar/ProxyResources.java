@@ -1,6 +1,7 @@
 package dev.store.server.compat.xds.sidecar;
 
 import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,6 +46,11 @@ public interface ProxyResources {
      * @param error null for an ACK
      */
     default boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
+        return false;
+    }
+
+    /** Whether the resources were planned with the policy of a service, even if no cluster leads to that service. */
+    default boolean uses(ServiceKey service) {
         return false;
     }
 

@@ -3,6 +3,7 @@ package dev.store.server.compat.xds.stream;
 import dev.store.api.v1.XdsClientKind;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import dev.store.server.compat.xds.sidecar.Rejection;
 import java.util.ArrayDeque;
@@ -152,7 +153,8 @@ final class AckState {
             items.stream()
                     .filter(item ->
                             items.size() == 1 || reason.contains(item.name().written()))
-                    .forEach(item -> rejected.put(item, new Rejection(kind, culprit(item), reason, atMs)));
+                    .forEach(item ->
+                            rejected.put(item, new Rejection(kind, culprit(item), reason, atMs, service(item))));
         } else if (!items.isEmpty()) {
             subscription.retry(items.subList(0, items.size() / 2));
             subscription.retry(items.subList(items.size() / 2, items.size()));
@@ -160,6 +162,13 @@ final class AckState {
         if (!items.isEmpty() && !response.whole) {
             subscription.retryRemoval(response.removed);
         }
+    }
+
+    private @Nullable ServiceKey service(SubscribedResource item) {
+        ResourceName name = item.name();
+        return kind == ResourceKind.SECRET || name.service().isEmpty()
+                ? null
+                : new ServiceKey(name.namespace(), name.service());
     }
 
     private String culprit(SubscribedResource item) {

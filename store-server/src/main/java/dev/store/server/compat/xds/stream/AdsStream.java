@@ -9,6 +9,7 @@ import dev.store.raft.Caller;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import dev.store.server.compat.xds.sidecar.ProxyResources;
 import dev.store.server.compat.xds.sidecar.Rejection;
@@ -110,6 +111,14 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
             XdsClient.Builder client = description.toBuilder();
             ackStates.values().forEach(ackState -> client.addKinds(ackState.describe(rejections)));
             return client.build();
+        }
+    }
+
+    /** The client's progress, and whether it depends on one of the given services. */
+    public final ClientProgress progress(Set<ServiceKey> services) {
+        synchronized (ackStates) {
+            boolean marked = allChanged || namespaceChanged || !changed.isEmpty() || !fresh.isDone();
+            return ClientProgress.of(ackStates.values(), proxy == null ? null : proxy.resources(), marked, services);
         }
     }
 

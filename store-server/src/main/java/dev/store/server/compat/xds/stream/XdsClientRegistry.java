@@ -8,6 +8,7 @@ import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -88,6 +89,11 @@ public final class XdsClientRegistry implements ServiceDirectory.ChangeListener,
         if (!all.isEmpty()) {
             subscribers.allChanged();
         }
+    }
+
+    /** Completes once the streams have been told of every change that the views showed before this call. */
+    public CompletableFuture<Void> flush() {
+        return subscribers.flush();
     }
 
     private void dispatchAll() {
