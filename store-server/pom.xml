@@ -17,6 +17,9 @@
   <properties>
     <!-- These tests mostly wait for elections and leases. With three JVMs, two cores were idle half of the time. -->
     <test.forks>6</test.forks>
+    <console.path>dev/store/server/console/web</console.path>
+    <!-- The groups of the console's libraries. Their files are unpacked into this jar, so their jars stay off the class path. -->
+    <console.groups>org.mvnpm,org.webjars</console.groups>
   </properties>
 
   <dependencies>
@@ -124,6 +127,96 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
+    <!-- The web console's libraries: Lit, CodeMirror and uPlot, with everything that they import. Their own dependencies are
+         version ranges, so they are excluded and listed here. console/package.json has the same versions, for the type check. -->
+    <dependency>
+      <groupId>org.mvnpm</groupId><artifactId>lit</artifactId><version>3.3.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm</groupId><artifactId>lit-element</artifactId><version>4.2.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>3.3.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.lit</groupId><artifactId>reactive-element</artifactId><version>2.1.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>commands</artifactId><version>6.8.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lang-json</artifactId><version>6.0.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lang-yaml</artifactId><version>6.1.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>language</artifactId><version>6.11.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lint</artifactId><version>6.8.5</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>search</artifactId><version>6.5.11</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>state</artifactId><version>6.5.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>view</artifactId><version>6.38.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>common</artifactId><version>1.2.3</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>highlight</artifactId><version>1.2.1</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>json</artifactId><version>1.0.3</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>lr</artifactId><version>1.4.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>yaml</artifactId><version>1.0.3</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.marijn</groupId><artifactId>find-cluster-break</artifactId><version>1.0.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm</groupId><artifactId>crelt</artifactId><version>1.0.6</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm</groupId><artifactId>style-mod</artifactId><version>4.1.2</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm</groupId><artifactId>w3c-keyname</artifactId><version>2.2.8</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The OTLP messages that a trace collector receives. -->
     <dependency>
       <groupId>io.opentelemetry.proto</groupId>
@@ -188,6 +281,10 @@
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
       </resource>
+      <resource>
+        <directory>${root}/console/src</directory>
+        <targetPath>${console.path}</targetPath>
+      </resource>
     </resources>
     <plugins>
       <plugin>
@@ -216,6 +313,26 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>console-libraries</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeGroupIds>${console.groups}</includeGroupIds>
+              <includes>**/*.js,**/*.css,**/LICENSE</includes>
+              <excludes>**/development/**,**/node/**,**/test/**,**/decorators/**,**/*.config.js,**/*.cjs.js,**/*.iife*.js</excludes>
+              <outputDirectory>${project.build.outputDirectory}/${console.path}/lib</outputDirectory>
+              <fileMappers>
+                <!-- META-INF/resources/_static/NAME/VERSION/FILE becomes NAME/FILE. -->
+                <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                  <pattern>^META-INF/resources/[^/]+/([^/]+)/[^/]+/</pattern>
+                  <replacement>$1/</replacement>
+                </fileMapper>
+              </fileMappers>
+            </configuration>
+          </execution>
           <!-- store-testing runs the server from this class path in builds that stop before the package phase. -->
           <execution>
             <id>runtime-classpath</id>
@@ -225,6 +342,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${console.groups}</excludeGroupIds>
               <outputFile>${project.build.directory}/runtime-classpath.txt</outputFile>
             </configuration>
           </execution>
@@ -236,6 +354,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${console.groups}</excludeGroupIds>
               <!-- RocksDB is added below, without the native libraries of platforms that the launcher does not support. -->
               <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>

@@ -77,6 +77,7 @@ class PackagesIT {
                     .collect(Collectors.toSet());
 
             assertThat(components())
+                    .filteredOn(component -> !isConsoleLibrary(component))
                     .map(component -> text(component, "name") + "-" + text(component, "version") + ".jar")
                     .containsExactlyInAnyOrderElementsOf(bundled);
         }
@@ -102,7 +103,7 @@ class PackagesIT {
                     String version = text(component, "version");
                     assertThat(list).contains(":" + name + ":" + version + "\n    License: ");
                     if (!component.get("licenses").toString().matches(".*\"(Apache-2.0|CC0-1.0|MIT-0)\".*")) {
-                        String extracted = name + "-" + version;
+                        String extracted = isConsoleLibrary(component) ? "console-" + name : name + "-" + version;
                         assertThat(licenses.resolve(addedTexts.getOrDefault(text(component, "group"), extracted)))
                                 .exists();
                     }
@@ -114,6 +115,11 @@ class PackagesIT {
         return JsonParser.parseString(sbom).getAsJsonObject().getAsJsonArray("components").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .toList();
+    }
+
+    /** The web console's libraries are unpacked into the server's jar. */
+    private static boolean isConsoleLibrary(JsonObject component) {
+        return text(component, "group").matches("org\\.(mvnpm|webjars).*");
     }
 
     private static String text(JsonObject component, String field) {

@@ -1,0 +1,155 @@
+// The client of the JSON API. The console makes no other requests.
+import { Signal } from "./signal.js";
+import { EventParser } from "./sse.js";
+
+const BASE = new URL("../../api/v1/", import.meta.url);
+const TOKEN_KEY = `store.token ${BASE.pathname}`;
+const TIMEOUT_MS = 30_000;
+
+/** The token of this tab. It is not a cookie, so the browser never attaches it to a request that another site makes. */
+export const token = new Signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
+token.subscribe((value) => (value ? sessionStorage.setItem(TOKEN_KEY, value) : sessionStorage.removeItem(TOKEN_KEY)));
+
+/** Whether the node responded to the last request. */
+export const online = new Signal(true);
+
+/** True from the moment that the node rejects the token until the user has signed in again. */
+export const expired = new Signal(false);
+
+/** A failed call. `reason` is a code of docs/reference/errors.md, or UNREACHABLE if the node did not respond. */
+export class ApiError extends Error {
+    /** @param {{code: string, reason: string, message: string, metadata?: Record<string, string>}} error */
+    constructor({ code, reason, message, metadata }) {
+        super(message);
+        this.code = code;
+        this.reason = reason;
+        this.metadata = metadata ?? {};
+    }
+
+    /** Whether a read may succeed if it is repeated later. */
+    get temporary() {
+        return ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"].includes(this.code) || this.reason === "OVERLOADED";
+    }
+}
+
+/**
+ * @typedef {object} CallOptions
+ * @property {AbortSignal} [signal]
+ * @property {string} [token] used instead of the tab's token; if it is rejected, the call fails
+ */
+
+/**
+ * Calls a unary method. If the login has expired, the call waits until the user has signed in again.
+ * @template {Method} M
+ * @param {M} method
+ * @param {ApiRequest<M>} request
+ * @param {CallOptions} [options]
+ * @returns {Promise<ApiResponse<M>>}
+ */
+export async function call(method, request, options = {}) {
+    const response = await send(method, request, options, {});
+    return response.json().catch((failure) => unreachable(failure, options.signal));
+}
+
+/**
+ * Calls a streaming method, and yields its responses with the id from which the stream can be resumed.
+ * @template {Method} M
+ * @param {M} method
+ * @param {ApiRequest<M>} request
+ * @param {{signal: AbortSignal, lastEventId?: string}} options
+ * @returns {AsyncGenerator<{id: string | undefined, message: ApiResponse<M>}>}
+ */
+export async function* stream(method, request, { signal, lastEventId }) {
+    const headers = { accept: "text/event-stream", ...(lastEventId ? { "last-event-id": lastEventId } : {}) };
+    const response = await send(method, request, { signal }, headers);
+    const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
+    const parser = new EventParser();
+    for (;;) {
+        const { value, done } = await reader.read().catch((failure) => unreachable(failure, signal));
+        if (done) return;
+        for (const event of parser.push(value)) {
+            signal.throwIfAborted();
+            if (event.type === "error") throw new ApiError(JSON.parse(event.data).error);
+            yield { id: event.id, message: JSON.parse(event.data) };
+        }
+    }
+}
+
+/**
+ * @param {string} method
+ * @param {unknown} request
+ * @param {CallOptions} options
+ * @param {Record<string, string>} headers
+ * @returns {Promise<Response>}
+ */
+async function send(method, request, options, headers) {
+    for (;;) {
+        const bearer = options.token ?? token.value;
+        const response = await fetchHead(new URL(method, BASE), options.signal, {
+            method: "POST",
+            headers: {
+                "content-type": "application/json",
+                ...headers,
+                ...(bearer ? { authorization: `Bearer ${bearer}` } : {}),
+            },
+            body: JSON.stringify(request),
+        });
+        if (response.ok) {
+            online.value = true;
+            return response;
+        }
+        // A response without an error object comes from a reverse proxy that cannot reach the node.
+        const body = await response.json().catch(() => undefined);
+        if (!body?.error?.code) return unreachable(`HTTP ${response.status}`, options.signal);
+        online.value = true;
+        const error = new ApiError(body.error);
+        if (error.code !== "UNAUTHENTICATED" || options.token !== undefined) throw error;
+        // The request was not executed, so it is safe to repeat, even if it is a write.
+        if (bearer === token.value) await signedInAgain();
+    }
+}
+
+/**
+ * Like `fetch`, with a timeout for the response headers.
+ * @param {URL} url
+ * @param {AbortSignal | undefined} signal
+ * @param {RequestInit} init
+ */
+async function fetchHead(url, signal, init) {
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
+    try {
+        return await fetch(url, {
+            ...init,
+            signal: signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal,
+        });
+    } catch (failure) {
+        return unreachable(failure, signal);
+    } finally {
+        clearTimeout(timer);
+    }
+}
+
+/** @returns {Promise<void>} */
+function signedInAgain() {
+    expired.value = true;
+    return new Promise((resolve) => {
+        const unsubscribe = expired.subscribe(() => {
+            unsubscribe();
+            resolve();
+        });
+    });
+}
+
+/**
+ * @param {unknown} cause
+ * @param {AbortSignal} [signal]
+ * @returns {never}
+ */
+function unreachable(cause, signal) {
+    signal?.throwIfAborted();
+    online.value = false;
+    const status = typeof cause === "string" ? ` (${cause})` : "";
+    const message = `The node did not respond${status}. If you were making a change, check whether it took effect.`;
+    throw new ApiError({ code: "UNAVAILABLE", reason: "UNREACHABLE", message });
+}

@@ -1,0 +1,81 @@
+// The signed-in user and their permissions.
+import { call, expired, token } from "./api.js";
+import { toBase64 } from "./bytes.js";
+import { Signal } from "./signal.js";
+
+/** @typedef {"keys" | "services" | "configuration" | "locks" | "cluster" | "access"} Kind */
+/** @typedef {"read" | "write" | "manage"} Action */
+
+/** The caller as the node sees it; undefined until the node has responded. */
+export const identity = new Signal(/** @type {Api<"WhoAmIResponse"> | undefined} */ (undefined));
+
+/** Reads the identity again, since an administrator can change roles and the access mode at any time. */
+export async function refreshIdentity() {
+    const used = token.value;
+    const next = await call("access/who-am-i", {});
+    if (used === token.value || !identity.value) setIdentity(next);
+}
+
+/** @param {Api<"WhoAmIResponse">} next */
+function setIdentity(next) {
+    const [before, after] = [identity.value, next].map((value) => JSON.stringify({ ...value, header: undefined }));
+    if (before !== after) identity.value = next;
+}
+
+/** @param {{user: string, password: string} | {token: string}} credential */
+export async function signIn(credential) {
+    const bearer =
+        "token" in credential ? credential.token : (await call("access/login", credential, { token: "" })).token;
+    const next = await call("access/who-am-i", {}, { token: bearer });
+    // Requests that wait for the sign-in belong to the previous user, and must not run as another one.
+    const otherUser = expired.value && identity.value && identity.value.principal !== next.principal;
+    token.value = bearer;
+    if (otherUser) return location.reload();
+    setIdentity(next);
+    expired.value = false;
+}
+
+/** Revokes the login token, and reloads the page so that none of the user's data stays in memory. */
+export async function signOut() {
+    await call("access/logout", {}, { token: token.value }).catch(() => undefined);
+    token.value = "";
+    location.reload();
+}
+
+/**
+ * Whether to offer an action. The node decides whether it is allowed.
+ * @param {Action} action
+ * @param {Kind} kind
+ * @param {string} [namespace] omitted for any namespace, and for the cluster-wide kinds
+ * @param {string | Uint8Array} [name] omitted for at least one name
+ */
+export function can(action, kind, namespace, name) {
+    const caller = identity.value;
+    if (caller?.mode !== "ACCESS_MODE_ENFORCE") return caller !== undefined;
+    const clusterWide = kind === "cluster" || kind === "access";
+    return caller.grants.some(
+        (grant) =>
+            grant.kind === `ACCESS_KIND_${kind.toUpperCase()}` &&
+            grant.actions.some((granted) => granted === `ACCESS_ACTION_${action.toUpperCase()}`) &&
+            (clusterWide || namespace === undefined || coversNamespace(grant.namespace || "default", namespace)) &&
+            (name === undefined || !grant.names || coversName(grant.names, atob(toBase64(name)))),
+    );
+}
+
+/**
+ * @param {string} pattern
+ * @param {string} namespace
+ */
+function coversNamespace(pattern, namespace) {
+    return pattern.endsWith("*") ? namespace.startsWith(pattern.slice(0, -1)) : namespace === pattern;
+}
+
+/**
+ * @param {Api<"KeySelector">} names
+ * @param {string} name one character per byte, so that strings compare as the node's keys do
+ */
+function coversName(names, name) {
+    if (names.key !== undefined) return atob(names.key) === name;
+    if (names.span) return atob(names.span.start) <= name && (!names.span.end || name < atob(names.span.end));
+    return name.startsWith(atob(names.prefix ?? ""));
+}

@@ -1,0 +1,109 @@
+import { ApiError, stream } from "./api.js";
+
+const RETRY_MS = 1000;
+
+/**
+ * Keeps a stream open for an element, and reconnects after a failure. The stream is closed while the tab is hidden,
+ * because a browser opens only six HTTP/1.1 connections to a node for all of its tabs.
+ * @template {Method} M
+ */
+export class Subscription {
+    /**
+     * The error that ended the stream for good, such as a denial.
+     * @type {Error | undefined}
+     */
+    error;
+
+    #host;
+    #method;
+    #request;
+    #onMessage;
+    #resume;
+    /** @type {string | undefined} */
+    #key;
+    /** @type {string | undefined} */
+    #lastEventId;
+    #running = new AbortController();
+
+    /**
+     * @param {import("lit").ReactiveElement} host
+     * @param {M} method
+     * @param {() => ApiRequest<M> | undefined} request evaluated before each render; undefined closes the stream
+     * @param {(message: ApiResponse<M>, fresh: boolean) => void} onMessage `fresh` is true for the first message of a stream
+     *     that does not continue an earlier one. The host is not rendered again unless the function requests it.
+     * @param {{resume?: boolean}} [options] `resume` reconnects after the last revision instead of starting anew
+     */
+    constructor(host, method, request, onMessage, { resume = false } = {}) {
+        this.#host = host;
+        this.#method = method;
+        this.#request = request;
+        this.#onMessage = onMessage;
+        this.#resume = resume;
+        host.addController(this);
+    }
+
+    hostConnected() {
+        document.addEventListener("visibilitychange", this.#restart);
+        this.#host.requestUpdate();
+    }
+
+    hostDisconnected() {
+        document.removeEventListener("visibilitychange", this.#restart);
+        this.#running.abort();
+        this.#key = undefined;
+    }
+
+    hostUpdate() {
+        const key = JSON.stringify(this.#request());
+        if (key === this.#key || !this.#host.isConnected) return;
+        this.#key = key;
+        this.#lastEventId = undefined;
+        this.#restart();
+    }
+
+    #restart = () => {
+        this.#running.abort();
+        this.#running = new AbortController();
+        this.error = undefined;
+        const request = this.#request();
+        if (request !== undefined && !document.hidden) void this.#run(request, this.#running.signal);
+    };
+
+    /**
+     * @param {ApiRequest<M>} request
+     * @param {AbortSignal} signal
+     */
+    async #run(request, signal) {
+        while (!signal.aborted) {
+            try {
+                let fresh = this.#lastEventId === undefined;
+                for await (const { id, message } of stream(this.#method, request, {
+                    signal,
+                    lastEventId: this.#lastEventId,
+                })) {
+                    if (this.#resume) this.#lastEventId = id ?? this.#lastEventId;
+                    this.#onMessage(message, fresh);
+                    fresh = false;
+                }
+            } catch (failure) {
+                if (signal.aborted) return;
+                if (!this.#canRetry(failure)) {
+                    this.error = /** @type {Error} */ (failure);
+                    this.#host.requestUpdate();
+                    return;
+                }
+            }
+            await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        }
+    }
+
+    /** @param {unknown} failure */
+    #canRetry(failure) {
+        if (!(failure instanceof ApiError)) return false;
+        if (failure.reason === "COMPACTED" && this.#lastEventId !== undefined) {
+            this.#lastEventId = undefined;
+            return true;
+        }
+        return failure.temporary || failure.code === "UNAUTHENTICATED";
+    }
+}

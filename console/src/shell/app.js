@@ -1,0 +1,87 @@
+import { html, nothing } from "lit";
+import { expired, online, token } from "../core/api.js";
+import { relativeTime } from "../core/format.js";
+import { Query } from "../core/query.js";
+import { href, route } from "../core/router.js";
+import { identity, refreshIdentity } from "../core/session.js";
+import { View } from "../core/view.js";
+import { empty, errorNotice, loaded, notice, pageHeader } from "../ui/parts.js";
+import { SECTIONS } from "./sections.js";
+import "./sidebar.js";
+import "./sign-in.js";
+
+const REFRESH_MS = 10_000;
+
+/** The root element. It shows the view that the URL names, and asks the user to sign in when that is necessary. */
+class App extends View {
+    static properties = { signingIn: { state: true } };
+
+    /** Polling also notices an expired login, and a node that has come back. */
+    #identity = new Query(this, () => online.value || "offline", refreshIdentity, { everyMs: REFRESH_MS });
+    #module = new Query(
+        this,
+        () => route.value.view,
+        async (view) => SECTIONS.find((section) => section.view === view)?.load(),
+    );
+    /** @type {{key: string, element: HTMLElement} | undefined} */
+    #current;
+
+    constructor() {
+        super();
+        this.signingIn = false;
+        this.observe(online, expired);
+        setInterval(refreshTimes, REFRESH_MS);
+        // A browser does not repeat a failed import, so the view needs a new page once the node is back.
+        online.subscribe((reachable) => reachable && this.#module.error && location.reload());
+    }
+
+    /** @param {Event} event */
+    #skipToContent(event) {
+        event.preventDefault();
+        this.querySelector("main")?.focus();
+    }
+
+    render() {
+        const caller = identity.value;
+        const lockedOut = caller?.mode === "ACCESS_MODE_ENFORCE" && caller.grants.length === 0 && !token.value;
+        const required = lockedOut || expired.value;
+        return html`<a class="skip-link" href="#main" @click=${this.#skipToContent}>Skip to content</a>
+            <store-sidebar @sign-in=${() => (this.signingIn = true)}></store-sidebar>
+            <main id="main" tabindex="-1">
+                <div class="connection" role="status">
+                    ${online.value ? nothing : notice("warning", "The node is not responding, so this page may be out of date. Reconnecting…")}
+                </div>
+                ${lockedOut ? nothing : loaded({ value: caller, error: caller ? undefined : this.#identity.error }, () => this.#view())}
+            </main>
+            ${required || this.signingIn ? html`<store-sign-in ?optional=${!required} @close=${() => (this.signingIn = false)}></store-sign-in>` : nothing}`;
+    }
+
+    #view() {
+        const { view, namespace } = route.value;
+        if (!SECTIONS.some((section) => section.view === view)) {
+            const action = html`<a class="button" href=${href("")}>Go to the overview</a>`;
+            return html`${pageHeader({ title: "Page not found" })}${empty({ icon: "search", title: "No view has this address", action })}`;
+        }
+        if (this.#module.error) return errorNotice("This view could not be loaded. Reload the page.");
+        return loaded(this.#module, (module) => {
+            const key = JSON.stringify([view, namespace, identity.value?.principal]);
+            if (this.#current?.key !== key) {
+                // After a change of view, the keyboard and a screen reader continue at its content.
+                if (this.#current && document.activeElement?.tagName !== "SELECT")
+                    this.querySelector("main")?.focus({ preventScroll: true });
+                this.#current = { key, element: new module.default() };
+                this.#current.element.classList.add("view");
+                scrollTo(0, 0);
+            }
+            return this.#current.element;
+        });
+    }
+}
+
+function refreshTimes() {
+    for (const element of document.querySelectorAll("time")) {
+        if ("relative" in element.dataset) element.textContent = relativeTime(Date.parse(element.dateTime));
+    }
+}
+
+customElements.define("store-app", App);

@@ -1,0 +1,106 @@
+import { html, nothing } from "lit";
+import { expired, token } from "../core/api.js";
+import { Component } from "../core/element.js";
+import { identity, signIn } from "../core/session.js";
+import { errorNotice, field, notice, segmented } from "../ui/parts.js";
+
+/**
+ * The sign-in dialog. It opens above the current view, so text that the user was editing stays. It fires `close` after a
+ * sign-in, or when the user dismisses it.
+ */
+class SignIn extends Component {
+    static properties = {
+        optional: { type: Boolean },
+        method: { state: true },
+        error: { state: true },
+        busy: { state: true },
+    };
+
+    constructor() {
+        super();
+        this.optional = false;
+        this.method = "password";
+        /** @type {unknown} */
+        this.error = undefined;
+        this.busy = false;
+    }
+
+    firstUpdated() {
+        this.querySelector("dialog")?.showModal();
+    }
+
+    /** @param {Event} event */
+    #dismissed(event) {
+        if (this.optional) this.dispatchEvent(new Event("close"));
+        else if (this.isConnected) /** @type {HTMLDialogElement} */ (event.target).showModal();
+    }
+
+    /** @param {SubmitEvent} event */
+    async #submit(event) {
+        event.preventDefault();
+        if (this.busy) return;
+        const values = new FormData(/** @type {HTMLFormElement} */ (event.target));
+        const [user, password, bearer] = ["user", "password", "token"].map((name) => String(values.get(name)));
+        this.busy = true;
+        this.error = undefined;
+        try {
+            await signIn(this.method === "token" ? { token: bearer.trim() } : { user: user.trim(), password });
+            this.dispatchEvent(new Event("close"));
+        } catch (failure) {
+            this.error = failure;
+        }
+        this.busy = false;
+    }
+
+    #signOut() {
+        token.value = "";
+        location.reload();
+    }
+
+    render() {
+        const methods = { password: "Password", token: "Token" };
+        return html`<dialog class="sign-in" aria-labelledby="sign-in-title" @close=${this.#dismissed}>
+            <form @submit=${this.#submit}>
+                <img src="favicon.svg" alt="" width="40" height="40" />
+                <h2 id="sign-in-title">Sign in to Store</h2>
+                <div class="stack">
+                    ${expired.value ? notice("warning", "Your login has expired. Sign in again to continue where you were.") : nothing}
+                    ${isSecureContext ? nothing : notice("warning", "This connection is not encrypted. Others on the network can read your credential.")}
+                    ${segmented("Sign in with", methods, this.method, (method) => (this.method = method))}
+                    ${this.method === "token" ? this.#tokenField() : this.#passwordFields()} ${errorNotice(this.error)}
+                </div>
+                <div class="dialog-actions">
+                    ${this.optional ? html`<button type="button" @click=${() => this.querySelector("dialog")?.close()}>Cancel</button>` : nothing}
+                    ${expired.value ? html`<button type="button" @click=${this.#signOut}>Sign out</button>` : nothing}
+                    <button class="primary" aria-disabled=${this.busy}>Sign in</button>
+                </div>
+            </form>
+        </dialog>`;
+    }
+
+    #passwordFields() {
+        const principal = identity.value?.principal ?? "";
+        const user = expired.value && !/^(token|idp):/.test(principal) ? principal : "";
+        return html`${field("User", html`<input name="user" required autofocus autocomplete="username" autocapitalize="off" maxlength="255" value=${user} />`)}
+        ${field("Password", html`<input name="password" type="password" required autocomplete="current-password" maxlength="1024" />`)}`;
+    }
+
+    #tokenField() {
+        const input = html`<input
+            name="token"
+            type="password"
+            required
+            autocomplete="off"
+            maxlength="16384"
+            pattern="\\s*[!-~]+\\s*"
+            title="A token has only ASCII letters, digits and punctuation."
+        />`;
+        return field(
+            "Token",
+            input,
+            html`A token from <code>store token create</code>, or a JWT from your identity provider.`,
+        );
+    }
+}
+
+customElements.define("store-sign-in", SignIn);

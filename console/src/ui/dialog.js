@@ -1,0 +1,105 @@
+import { html, nothing, render } from "lit";
+import { errorNotice } from "./parts.js";
+
+/**
+ * @template T
+ * @typedef {object} DialogOptions
+ * @property {string} title
+ * @property {(update: () => void) => unknown} body the content; call `update` to render it again
+ * @property {string} [confirm] the label of the submit button, a verb; without it, the dialog only has a Close button
+ * @property {(values: FormData) => Promise<T>} [submit] if it throws, the dialog shows the error and keeps the input
+ * @property {boolean} [danger] marks a destructive action, and puts the focus on Cancel
+ * @property {boolean} [wide]
+ */
+
+let nextId = 0;
+
+/**
+ * Opens a modal form.
+ * @template T
+ * @param {DialogOptions<T>} options
+ * @returns {Promise<T | undefined>} the result of `submit`; undefined if the user cancelled or left the page
+ */
+export function openDialog(options) {
+    return new Promise((resolve) => new FormDialog(options, resolve).open());
+}
+
+/** @template T */
+class FormDialog {
+    #element = document.createElement("dialog");
+    #titleId = `dialog-title-${nextId++}`;
+    #options;
+    #resolve;
+    #busy = false;
+    /** @type {unknown} */
+    #error;
+
+    /**
+     * @param {DialogOptions<T>} options
+     * @param {(result: T | undefined) => void} resolve
+     */
+    constructor(options, resolve) {
+        this.#options = options;
+        this.#resolve = resolve;
+    }
+
+    open() {
+        const dialog = this.#element;
+        const close = () => dialog.close();
+        dialog.classList.toggle("wide", this.#options.wide ?? false);
+        dialog.setAttribute("aria-labelledby", this.#titleId);
+        // A request that is in flight cannot be taken back.
+        dialog.addEventListener("cancel", (event) => this.#busy && event.preventDefault());
+        dialog.addEventListener("close", () => {
+            removeEventListener("hashchange", close);
+            dialog.remove();
+            this.#resolve(undefined);
+        });
+        addEventListener("hashchange", close);
+        this.#update();
+        document.body.append(dialog);
+        dialog.showModal();
+    }
+
+    /** @param {SubmitEvent} event */
+    #submit = async (event) => {
+        event.preventDefault();
+        if (this.#busy) return;
+        const values = new FormData(/** @type {HTMLFormElement} */ (event.target));
+        this.#busy = true;
+        this.#error = undefined;
+        this.#update();
+        try {
+            const result = await this.#options.submit?.(values);
+            this.#element.close();
+            this.#resolve(result);
+        } catch (failure) {
+            this.#error = failure;
+        }
+        this.#busy = false;
+        this.#update();
+    };
+
+    #update = () => {
+        const { title, body, confirm, danger } = this.#options;
+        const submit = html`<button class=${danger ? "danger solid" : "primary"} aria-disabled=${this.#busy}>
+            ${confirm}
+        </button>`;
+        const form = html`<form @submit=${this.#submit}>
+            <h2 id=${this.#titleId}>${title}</h2>
+            <div class="stack">${body(this.#update)}${errorNotice(this.#error)}</div>
+            <div class="dialog-actions">
+                <button
+                    type="button"
+                    ?autofocus=${danger}
+                    ?disabled=${this.#busy}
+                    @click=${() => this.#element.close()}
+                >
+                    ${confirm ? "Cancel" : "Close"}
+                </button>
+                ${confirm ? submit : nothing}
+            </div>
+        </form>`;
+        render(form, this.#element);
+    };
+}

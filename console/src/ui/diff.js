@@ -1,0 +1,114 @@
+import { html, nothing } from "lit";
+import { Component } from "../core/element.js";
+import { count, printable } from "../core/format.js";
+import { diffLines, splitLines } from "../core/line-diff.js";
+
+const CONTEXT_LINES = 3;
+const ROWS_PER_STEP = 500;
+
+/** @typedef {{kind: "same" | "removed" | "added" | "gap", text: string, from?: number, to?: number, other?: string}} Row */
+
+/** `<store-diff .before .after label>` shows a unified diff of two texts, and marks the changed part of a changed line. */
+class DiffElement extends Component {
+    static properties = { before: {}, after: {}, label: {}, limit: { state: true } };
+
+    constructor() {
+        super();
+        this.before = "";
+        this.after = "";
+        this.label = "Changes";
+        this.limit = ROWS_PER_STEP;
+    }
+
+    render() {
+        const rows = diffRows(splitLines(this.before), splitLines(this.after));
+        const [added, removed] = ["added", "removed"].map((kind) => rows.filter((row) => row.kind === kind).length);
+        const more = () => (this.limit += ROWS_PER_STEP);
+        return html`<div class="diff-header">
+                <span>${this.label}</span>
+                <span
+                    >${rows.length ? html`<span class="text-ok">+${added}</span> <span class="text-error">−${removed}</span>` : "No changes"}</span
+                >
+            </div>
+            <div class="diff-lines" role="group" aria-label=${this.label} tabindex="0">
+                ${rows.slice(0, this.limit).map(renderRow)}
+            </div>
+            ${rows.length > this.limit ? html`<button type="button" class="ghost" @click=${more}>Show more (${count(rows.length - this.limit, "line")} left)</button>` : nothing}`;
+    }
+}
+
+/**
+ * @param {string[]} from
+ * @param {string[]} to
+ */
+function diffRows(from, to) {
+    /** @type {Row[]} */
+    const rows = [];
+    let [x, y] = [0, 0];
+    /** @type {(end: number, head: number, tail: number) => void} */
+    const unchanged = (end, head, tail) => {
+        for (const start = x; x < end; x++, y++) {
+            if (x < start + head || x >= end - tail) rows.push({ kind: "same", text: from[x], from: x + 1, to: y + 1 });
+            else if (x === start + head) rows.push({ kind: "gap", text: count(end - tail - x, "unchanged line") });
+        }
+    };
+    for (const { fromStart, fromEnd, toStart, toEnd } of diffLines(from, to)) {
+        unchanged(fromStart, rows.length ? CONTEXT_LINES : 0, CONTEXT_LINES);
+        const paired = fromEnd - fromStart === toEnd - toStart;
+        for (; x < fromEnd; x++)
+            rows.push({
+                kind: "removed",
+                text: from[x],
+                from: x + 1,
+                other: paired ? to[toStart + x - fromStart] : undefined,
+            });
+        for (; y < toEnd; y++)
+            rows.push({
+                kind: "added",
+                text: to[y],
+                to: y + 1,
+                other: paired ? from[fromStart + y - toStart] : undefined,
+            });
+    }
+    if (rows.length) unchanged(from.length, CONTEXT_LINES, 0);
+    return rows;
+}
+
+/** @param {Row} row */
+function renderRow({ kind, text, from, to, other }) {
+    if (kind === "gap") return html`<div class="gap">${text}</div>`;
+    const sign = { same: "", removed: "−", added: "+" }[kind];
+    return html`<div class=${kind}>
+        <span aria-hidden="true">${from}</span><span aria-hidden="true">${to}</span><span>${sign}</span>
+        <code>${other === undefined ? withoutBreak(text) : markChange(text, other)}</code>
+    </div>`;
+}
+
+/** @param {string} line */
+function withoutBreak(line) {
+    return line.replace(/\r?\n$/, "");
+}
+
+/**
+ * @param {string} line
+ * @param {string} other the line that it replaces, or that replaces it
+ */
+function markChange(line, other) {
+    const [text, counterpart] = [line, other].map((value) => [...withoutBreak(value)]);
+    if (text.join("") === counterpart.join("")) {
+        const ending = line.endsWith("\r\n") ? "CRLF" : line.endsWith("\n") ? "LF" : "no line break";
+        return html`${withoutBreak(line)} <mark>${ending}</mark>`;
+    }
+    const shorter = Math.min(text.length, counterpart.length);
+    let [start, end] = [0, 0];
+    while (start < shorter && text[start] === counterpart[start]) start++;
+    while (start + end < shorter && text.at(-1 - end) === counterpart.at(-1 - end)) end++;
+    const [before, changed, after] = [
+        text.slice(0, start),
+        text.slice(start, text.length - end),
+        text.slice(text.length - end),
+    ];
+    return html`${before.join("")}<mark>${printable(changed.join(""))}</mark>${after.join("")}`;
+}
+
+customElements.define("store-diff", DiffElement);

@@ -1,0 +1,143 @@
+import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { bracketMatching, indentOnInput } from "@codemirror/language";
+import { lintGutter, setDiagnostics } from "@codemirror/lint";
+import { search, searchKeymap } from "@codemirror/search";
+import { Compartment, EditorState, Text } from "@codemirror/state";
+import { EditorView, highlightActiveLine, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
+import { ReactiveElement } from "lit";
+import { language } from "./editor-languages.js";
+
+/** @typedef {{message: string, line?: number, column?: number, severity?: "error" | "warning"}} Problem line and column start at 1 */
+
+const THEME = EditorView.theme({
+    "&": { height: "100%", minHeight: "inherit", maxHeight: "inherit", fontSize: "13px" },
+    "&.cm-focused": { outline: "none" },
+    ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6", flexGrow: "1" },
+    ".cm-content": { caretColor: "var(--text)", padding: "10px 0" },
+    ".cm-line": { padding: "0 12px" },
+    ".cm-gutters": { background: "var(--surface-2)", color: "var(--muted)", borderColor: "var(--border)" },
+    ".cm-lineNumbers .cm-gutterElement": { minWidth: "40px", paddingRight: "8px" },
+    ".cm-activeLine": { background: "transparent" },
+    "&.cm-focused .cm-activeLine": { background: "var(--hover)" },
+    ".cm-specialChar": { color: "var(--error)" },
+    ".cm-panels, .cm-tooltip": { background: "var(--surface-2)", color: "var(--text)", borderColor: "var(--border)" },
+    ".cm-button, .cm-textfield": {
+        background: "var(--surface)",
+        color: "var(--text)",
+        fontSize: "13px",
+        borderRadius: "4px",
+    },
+    ".cm-panel.cm-search [name=close]": { color: "var(--text)" },
+});
+
+/**
+ * `<store-editor .value format label ?readonly .problems>` is a text editor. It fires `change` after each edit by the user.
+ * Text with CRLF line breaks keeps them. Tab moves the focus, so the editor is no keyboard trap.
+ *
+ * It has a shadow root, in which CodeMirror adds its styles without the inline `<style>` that the CSP forbids.
+ */
+export class EditorElement extends ReactiveElement {
+    static properties = { value: {}, format: {}, label: {}, readonly: { type: Boolean }, problems: {} };
+
+    /** @type {EditorView | undefined} */
+    #view;
+    #options = new Compartment();
+    #lineBreak = "\n";
+    /** The value that the editor shows, to tell an edit by the user from a new value. */
+    #shown = "";
+
+    constructor() {
+        super();
+        this.value = "";
+        this.format = "text";
+        this.label = "Content";
+        this.readonly = false;
+        /** @type {Problem[]} */
+        this.problems = [];
+    }
+
+    disconnectedCallback() {
+        super.disconnectedCallback();
+        this.#view?.destroy();
+        this.#view = undefined;
+    }
+
+    connectedCallback() {
+        super.connectedCallback();
+        this.requestUpdate();
+    }
+
+    /** @param {import("lit").PropertyValues} changed */
+    updated(changed) {
+        if (!this.isConnected) return;
+        const replaced = !this.#view || this.value !== this.#shown;
+        const root = /** @type {ShadowRoot} */ (this.renderRoot);
+        if (!this.#view) this.#view = new EditorView({ state: this.#createState(), parent: root, root });
+        else if (replaced) this.#view.setState(this.#createState());
+        else if (["format", "label", "readonly"].some((name) => changed.has(name))) {
+            this.#view.dispatch({ effects: this.#options.reconfigure(this.#optionExtensions()) });
+        }
+        if (replaced || changed.has("problems")) {
+            const diagnostics = this.problems
+                .filter((problem) => problem.line)
+                .map((problem) => this.#diagnostic(problem));
+            this.#view.dispatch(setDiagnostics(this.#view.state, diagnostics));
+        }
+    }
+
+    /**
+     * Focuses the editor with the cursor at a position.
+     * @param {number} line
+     */
+    goTo(line, column = 1) {
+        this.#view?.dispatch({
+            selection: { anchor: this.#diagnostic({ message: "", line, column }).from },
+            scrollIntoView: true,
+        });
+        this.#view?.focus();
+    }
+
+    #createState() {
+        this.#shown = this.value;
+        this.#lineBreak = this.value.includes("\r\n") && !/(?<!\r)\n/.test(this.value) ? "\r\n" : "\n";
+        const extensions = [
+            [
+                THEME,
+                lineNumbers(),
+                history(),
+                highlightSpecialChars(),
+                bracketMatching(),
+                indentOnInput(),
+                search({ top: true }),
+            ],
+            [EditorView.lineWrapping, keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap])],
+            this.#options.of(this.#optionExtensions()),
+            EditorView.updateListener.of((update) => update.docChanged && this.#edited(update.state)),
+        ];
+        // Splitting the text here keeps a stray CR, which CodeMirror would take for a line break.
+        return EditorState.create({ doc: Text.of(this.value.split(this.#lineBreak)), extensions });
+    }
+
+    #optionExtensions() {
+        return [
+            language(this.format),
+            this.readonly ? EditorState.readOnly.of(true) : [lintGutter(), highlightActiveLine()],
+            EditorView.contentAttributes.of({ "aria-label": this.label, tabindex: "0" }),
+        ];
+    }
+
+    /** @param {EditorState} state */
+    #edited(state) {
+        this.value = this.#shown = state.doc.sliceString(0, state.doc.length, this.#lineBreak);
+        this.dispatchEvent(new Event("change"));
+    }
+
+    /** @param {Problem} problem */
+    #diagnostic({ message, line = 1, column = 1, severity = "error" }) {
+        const { doc } = /** @type {EditorView} */ (this.#view).state;
+        const { from, to } = doc.line(Math.min(Math.max(line, 1), doc.lines));
+        return { from: Math.min(from + Math.max(column, 1) - 1, to), to, message, severity };
+    }
+}
+
+customElements.define("store-editor", EditorElement);

@@ -1,0 +1,18 @@
+import { html, render } from "lit";
+import { icon } from "./icons.js";
+
+const VISIBLE_MS = 6000;
+
+const region = Object.assign(document.createElement("div"), { className: "toasts", role: "status" });
+document.body.append(region);
+
+/**
+ * Briefly confirms that an action has succeeded.
+ * @param {string} message
+ */
+export function toast(message) {
+    const element = Object.assign(document.createElement("div"), { className: "toast" });
+    render(html`${icon("ok")}<span>${message}</span>`, element);
+    region.replaceChildren(element);
+    setTimeout(() => element.remove(), VISIBLE_MS);
+}

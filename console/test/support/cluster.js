@@ -1,0 +1,46 @@
+// The local cluster that the tests share. start-cluster.js describes it in environment variables.
+import { execFile, spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+
+const STORE = fileURLToPath(new URL("../../../store-dist/target/store/bin/store", import.meta.url));
+
+/** The address of node 1, 2 or 3. */
+export function endpoint(node = 1) {
+    return `127.0.0.1:${Number(process.env.STORE_TEST_PORT) + 10 * (node - 1)}`;
+}
+
+/** Runs the `store` command as the administrator, and returns its output. */
+export async function cli(...args) {
+    return (await promisify(execFile)(STORE, args, { timeout: 110_000 })).stdout;
+}
+
+/** Starts a `store` command that keeps running. */
+export function spawnCli(...args) {
+    return spawn(STORE, args, { stdio: ["ignore", "pipe", "inherit"] });
+}
+
+/** Calls the JSON API, by default as the administrator. */
+export async function call(method, request = {}, { token = process.env.STORE_TOKEN, node = 1 } = {}) {
+    const response = await fetch(`http://${endpoint(node)}/api/v1/${method}`, {
+        method: "POST",
+        // A pooled connection would be dead after a test has killed the node.
+        headers: {
+            "content-type": "application/json",
+            connection: "close",
+            ...(token ? { authorization: `Bearer ${token}` } : {}),
+        },
+        body: JSON.stringify(request),
+    });
+    const body = await response.json();
+    if (!response.ok) throw new Error(`${method}: ${body.error.reason}: ${body.error.message}`);
+    return body;
+}
+
+export function base64(text) {
+    return Buffer.from(text).toString("base64");
+}
+
+export function text(encoded) {
+    return Buffer.from(encoded, "base64").toString();
+}

@@ -1,0 +1,32 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { call, cli, endpoint } from "./cluster.js";
+
+/** Starts three nodes with access control enforced, and returns the function that destroys them. */
+export default async function startCluster() {
+    const directory = await mkdtemp(join(tmpdir(), "store-console-"));
+    const nodes = Number(process.env.STORE_TEST_NODES ?? 3);
+    process.env.STORE_TEST_PORT ??= "31400";
+    Object.assign(process.env, {
+        STORE_LOCAL_DIR: join(directory, "cluster"),
+        STORE_CONTEXTS_FILE: join(directory, "contexts"),
+        STORE_ENDPOINTS: Array.from({ length: nodes }, (_, i) => endpoint(i + 1)).join(","),
+        STORE_TOKEN: "",
+    });
+    const destroy = async () => {
+        await cli("cluster", "destroy");
+        await rm(directory, { recursive: true });
+    };
+    try {
+        await cli("cluster", "start", "--nodes", String(nodes), "--base-port", process.env.STORE_TEST_PORT);
+        process.env.STORE_TOKEN = (
+            await call("access/create-token", { name: "admin", roles: ["administrator"] })
+        ).secret;
+        await call("access/set-access-mode", { mode: "ACCESS_MODE_ENFORCE" });
+    } catch (failure) {
+        await destroy().catch(console.error);
+        throw failure;
+    }
+    return destroy;
+}
