@@ -22,7 +22,9 @@ function parse() {
  */
 export function href(view, params = {}) {
     const query = new URLSearchParams();
-    for (const [name, value] of Object.entries({ ns: route.value.namespace, ...params })) {
+    /** @type {Params} */
+    const all = { ns: route.value.namespace, ...params };
+    for (const [name, value] of Object.entries(all)) {
         if (value !== undefined && value !== "" && value !== false) query.set(name, String(value));
     }
     if (query.get("ns") === "default") query.delete("ns");

@@ -8,20 +8,20 @@ const ROWS_PER_STEP = 500;
 
 /** @typedef {{kind: "same" | "removed" | "added" | "gap", text: string, from?: number, to?: number, other?: string}} Row */
 
-/** `<store-diff .before .after label>` shows a unified diff of two texts, and marks the changed part of a changed line. */
+/** `<store-diff .from .to label>` shows a unified diff of two texts, and marks the changed part of a changed line. */
 class DiffElement extends Component {
-    static properties = { before: {}, after: {}, label: {}, limit: { state: true } };
+    static properties = { from: {}, to: {}, label: {}, limit: { state: true } };
 
     constructor() {
         super();
-        this.before = "";
-        this.after = "";
+        this.from = "";
+        this.to = "";
         this.label = "Changes";
         this.limit = ROWS_PER_STEP;
     }
 
     render() {
-        const rows = diffRows(splitLines(this.before), splitLines(this.after));
+        const rows = diffRows(splitLines(this.from), splitLines(this.to));
         const [added, removed] = ["added", "removed"].map((kind) => rows.filter((row) => row.kind === kind).length);
         const more = () => (this.limit += ROWS_PER_STEP);
         return html`<div class="diff-header">
