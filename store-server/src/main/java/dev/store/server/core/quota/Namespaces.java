@@ -12,6 +12,9 @@ import java.util.function.Predicate;
 public final class Namespaces {
     private static final ByteString END = ByteString.copyFrom(new byte[] {(byte) 0xff});
 
+    /** All scoped keys of all namespaces. */
+    public static final KeyRange EVERYTHING = new KeyRange(ByteString.EMPTY, END);
+
     private Namespaces() {}
 
     /** All scoped keys of a namespace. */

@@ -16,6 +16,7 @@ import dev.store.server.service.access.AccessModule;
 import dev.store.server.service.audit.AuditModule;
 import dev.store.server.service.configuration.ConfigModule;
 import dev.store.server.service.discovery.DiscoveryModule;
+import dev.store.server.service.events.EventsModule;
 import dev.store.server.service.kv.KvModule;
 import dev.store.server.service.locks.LockModule;
 import dev.store.server.service.maintenance.MaintenanceModule;
@@ -41,6 +42,7 @@ public final class BuiltInModules {
                 new AccessModule(),
                 new AuditModule(),
                 new QuotaModule(),
+                new EventsModule(),
                 new ConsoleModule(),
                 new EtcdModule(),
                 new ConsulModule(services.known()),

@@ -2,6 +2,7 @@ package dev.store.server.service.maintenance;
 
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ClusterStatusRequest;
 import dev.store.api.v1.HashRequest;
 import dev.store.api.v1.HashResponse;
 import dev.store.api.v1.MaintenanceGrpc;
@@ -13,6 +14,8 @@ import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView.ContentHash;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.auth.MethodPermission;
@@ -37,24 +40,28 @@ public final class MaintenanceService implements BindableService {
     private final ResponseHeaders headers;
     private final NodeStatusReporter metrics;
     private final SnapshotStreams snapshots;
+    private final ClusterStatusReport clusterStatus;
 
-    public MaintenanceService(
+    MaintenanceService(
             Replica replica,
             Reads reads,
             ResponseHeaders headers,
             NodeStatusReporter metrics,
-            SnapshotStreams snapshots) {
+            SnapshotStreams snapshots,
+ ClusterStatusReport clusterStatus) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
         this.metrics = metrics;
         this.snapshots = snapshots;
+ this.clusterStatus = clusterStatus;
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(MaintenanceGrpc.getStatusMethod(), MethodPermission.anyPermission(), this::status)
+                .unary(MaintenanceGrpc.getClusterStatusMethod(), MethodPermission.reads(MaintenanceService::checkClusterStatus), (caller, request) -> clusterStatus.collect(request))
                 .unary(
                         MaintenanceGrpc.getHashMethod(),
                         MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
@@ -66,6 +73,15 @@ public final class MaintenanceService implements BindableService {
                                 .returningData(),
                         this::snapshot)
                 .bound();
+    }
+
+    /** Any caller may ask each member for its status. Request samples are metrics, which need a permission on the cluster. */
+    private static void checkClusterStatus(PermissionSet permissions, Caller caller, ClusterStatusRequest request) {
+        if (request.getSamples() == 0) {
+            permissions.requireAny();
+        } else {
+            permissions.require(RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ));
+        }
     }
 
     private CompletableFuture<StatusResponse> status(Caller caller, StatusRequest request) {

@@ -2,6 +2,7 @@ package dev.store.server.service.maintenance;
 
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.Member;
+import dev.store.api.v1.MemberReport;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.MemberClients;
@@ -29,6 +30,11 @@ public final class MemberStatusCollector {
 
     /** The members, sorted by name. An unresponsive member is listed as unreachable, with the reason. */
     CompletableFuture<List<Member>> members() {
+        return reports().thenApply(reports -> reports.stream().map(MemberReport::getMember).toList());
+    }
+
+    /** The {@link #members}, each with its full status. */
+    CompletableFuture<List<MemberReport>> reports() {
         ReplicaInfo info = replica.info();
         return ClusterSurvey.<StatusResponse>all(
                         info,
@@ -36,19 +42,24 @@ public final class MemberStatusCollector {
                                 ? replica.localCalls().status().thenApply(metrics::complete)
                                 : others.at(member.clientEndpoint()).status())
                 .thenApply(results ->
-                        toMembers(info, results.stream().map(MemberStatus::of).toList()));
+                        toReports(info, results.stream().map(MemberStatus::of).toList()));
     }
 
-    private static List<Member> toMembers(ReplicaInfo info, List<MemberStatus> statuses) {
+    private static List<MemberReport> toReports(ReplicaInfo info, List<MemberStatus> statuses) {
         long committed = info.committedIndex();
         for (MemberStatus reported : statuses) {
             committed = Math.max(committed, reported.status.getLog().getCommittedIndex());
         }
-        List<Member> members = new ArrayList<>();
+        List<MemberReport> members = new ArrayList<>();
         for (MemberStatus reported : statuses) {
             boolean beingReplaced = statuses.stream()
                     .anyMatch(any -> any.status.getMembersBeingReplacedList().contains(reported.address.name()));
-            members.add(reported.member(committed, beingReplaced));
+            MemberReport.Builder report = MemberReport.newBuilder().setMember(reported.member(committed, beingReplaced));
+            if (reported.error.isEmpty()) {
+                // Another member reports its Raft peer id as its name.
+                report.setStatus(reported.status.toBuilder().setName(reported.address.name()));
+            }
+            members.add(report.build());
         }
         return members;
     }
