@@ -15,11 +15,13 @@ final class AccessEvents {
     private AccessEvents() {}
 
     static ChangeEvent.Builder user(StoredChange change) throws InvalidProtocolBufferException {
-        return withRoles(change, "user", AccessUserRecord.parseFrom(change.value()).getRolesList());
+        return withRoles(
+                change, "user", AccessUserRecord.parseFrom(change.value()).getRolesList());
     }
 
     static ChangeEvent.Builder token(StoredChange change) throws InvalidProtocolBufferException {
-        return withRoles(change, "token", AccessTokenRecord.parseFrom(change.value()).getRolesList());
+        return withRoles(
+                change, "token", AccessTokenRecord.parseFrom(change.value()).getRolesList());
     }
 
     static ChangeEvent.Builder mode(StoredChange change) throws InvalidProtocolBufferException {

@@ -36,7 +36,8 @@ final class EventSelection {
         Requests.between(
                 "length of filter.name_contains", filter.getNameContains().length(), 0, MAX_NAME_CHARS);
         if (!ALL_KINDS.containsAll(filter.getKindsList())) {
-            throw Requests.invalid("filter.kinds: an unspecified or unknown kind (expected: some of " + ALL_KINDS + ")");
+            throw Requests.invalid(
+                    "filter.kinds: an unspecified or unknown kind (expected: some of " + ALL_KINDS + ")");
         }
         this.kinds = filter.getKindsCount() == 0 ? ALL_KINDS : EnumSet.copyOf(filter.getKindsList());
         this.namePart = filter.getNameContains().toLowerCase(Locale.ROOT);
@@ -56,7 +57,8 @@ final class EventSelection {
     /** Denies a request for one namespace if the caller may read nothing of the requested kinds there. */
     static void authorize(PermissionSet permissions, String namespace, EventFilter filter) {
         List<AccessKind> wanted = ALL_KINDS.stream()
-                .filter(kind -> filter.getKindsCount() == 0 || filter.getKindsList().contains(kind))
+                .filter(kind ->
+                        filter.getKindsCount() == 0 || filter.getKindsList().contains(kind))
                 .map(EventSelection::accessKind)
                 .toList();
         if (filter.getAllNamespaces()

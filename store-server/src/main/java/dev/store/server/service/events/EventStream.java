@@ -61,7 +61,15 @@ final class EventStream extends ResponseStream<WatchEventsResponse> {
         if (open == null) {
             open = hub.open(
                     new WatchSpec(
-                            selection.range(), startRevision, true, true, true, true, false, PROGRESS_INTERVAL, ENCODING),
+                            selection.range(),
+                            startRevision,
+                            true,
+                            true,
+                            true,
+                            true,
+                            false,
+                            PROGRESS_INTERVAL,
+                            ENCODING),
                     this::wake);
             watcher = open;
         }
@@ -106,8 +114,8 @@ final class EventStream extends ResponseStream<WatchEventsResponse> {
                 .toList();
         // The hub reports no progress while it delivers changes, even if the selection drops all of them.
         if (!events.isEmpty()
- || (sentFragment && !output.fragment())
- || System.nanoTime() - lastSentNanos > PROGRESS_INTERVAL.toNanos()) {
+                || (sentFragment && !output.fragment())
+                || System.nanoTime() - lastSentNanos > PROGRESS_INTERVAL.toNanos()) {
             send(output.fragment() ? output.revision() - 1 : output.revision(), events, output.fragment());
         }
     }

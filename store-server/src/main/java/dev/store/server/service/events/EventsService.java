@@ -98,7 +98,8 @@ final class EventsService implements BindableService {
 
     private EventSelection select(Caller caller, MethodDescriptor<?, ?> method, String named, EventFilter filter) {
         if (filter.getAllNamespaces() && !named.isEmpty()) {
-            throw Requests.invalid("namespace: \"" + named + "\" (expected: none, because filter.all_namespaces is set)");
+            throw Requests.invalid(
+                    "namespace: \"" + named + "\" (expected: none, because filter.all_namespaces is set)");
         }
         return new EventSelection(
                 caller.namespace(), filter, context.authorizer().filter(caller, method.getFullMethodName())::allows);

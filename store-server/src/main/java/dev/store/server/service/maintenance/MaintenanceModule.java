@@ -11,8 +11,14 @@ public final class MaintenanceModule implements ServerModule {
         MemberStatusCollector statusCollector =
                 new MemberStatusCollector(context.replica(), context.members(), context.statusReporter());
         RequestHistory history = new RequestHistory();
-        context.threads().every(RequestHistory.INTERVAL, "request samples", () -> history.record(
-                ClientCalls.totals(ports.grpc().metrics()), System.currentTimeMillis(), System.nanoTime()));
+        context.threads()
+                .every(
+                        RequestHistory.INTERVAL,
+                        "request samples",
+                        () -> history.record(
+                                ClientCalls.totals(ports.grpc().metrics()),
+                                System.currentTimeMillis(),
+                                System.nanoTime()));
         ClusterStatusReport clusterStatus = new ClusterStatusReport(context, statusCollector, history);
         ports.grpc()
                 .addInternal(clusterStatus)
@@ -22,6 +28,7 @@ public final class MaintenanceModule implements ServerModule {
                         context.reads(),
                         context.headers(),
                         context.statusReporter(),
-                        context.snapshots(), clusterStatus));
+                        context.snapshots(),
+                        clusterStatus));
     }
 }

@@ -48,20 +48,23 @@ public final class MaintenanceService implements BindableService {
             ResponseHeaders headers,
             NodeStatusReporter metrics,
             SnapshotStreams snapshots,
- ClusterStatusReport clusterStatus) {
+            ClusterStatusReport clusterStatus) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
         this.metrics = metrics;
         this.snapshots = snapshots;
- this.clusterStatus = clusterStatus;
+        this.clusterStatus = clusterStatus;
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(MaintenanceGrpc.getStatusMethod(), MethodPermission.anyPermission(), this::status)
-                .unary(MaintenanceGrpc.getClusterStatusMethod(), MethodPermission.reads(MaintenanceService::checkClusterStatus), (caller, request) -> clusterStatus.collect(request))
+                .unary(
+                        MaintenanceGrpc.getClusterStatusMethod(),
+                        MethodPermission.reads(MaintenanceService::checkClusterStatus),
+                        (caller, request) -> clusterStatus.collect(request))
                 .unary(
                         MaintenanceGrpc.getHashMethod(),
                         MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),

@@ -30,7 +30,9 @@ public final class MemberStatusCollector {
 
     /** The members, sorted by name. An unresponsive member is listed as unreachable, with the reason. */
     CompletableFuture<List<Member>> members() {
-        return reports().thenApply(reports -> reports.stream().map(MemberReport::getMember).toList());
+        return reports()
+                .thenApply(
+                        reports -> reports.stream().map(MemberReport::getMember).toList());
     }
 
     /** The {@link #members}, each with its full status. */
@@ -54,7 +56,8 @@ public final class MemberStatusCollector {
         for (MemberStatus reported : statuses) {
             boolean beingReplaced = statuses.stream()
                     .anyMatch(any -> any.status.getMembersBeingReplacedList().contains(reported.address.name()));
-            MemberReport.Builder report = MemberReport.newBuilder().setMember(reported.member(committed, beingReplaced));
+            MemberReport.Builder report =
+                    MemberReport.newBuilder().setMember(reported.member(committed, beingReplaced));
             if (reported.error.isEmpty()) {
                 // Another member reports its Raft peer id as its name.
                 report.setStatus(reported.status.toBuilder().setName(reported.address.name()));

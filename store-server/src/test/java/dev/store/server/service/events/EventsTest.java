@@ -87,8 +87,8 @@ class EventsTest {
         // The content is so large that the hub splits each revision with a version.
         String canary = key + " rule { percent: 10 } draft { " + key + " content: '" + "c".repeat(300_000) + "' }";
         Iterator<WatchEventsResponse> live = watch(root, WatchEventsRequest.newBuilder());
-        config.publish(parse(
-                "drafts { " + key + " content: 'a' } author: 'ci' comment: 'first'", ConfigPublishRequest.class));
+        config.publish(
+                parse("drafts { " + key + " content: 'a' } author: 'ci' comment: 'first'", ConfigPublishRequest.class));
         config.startGray(parse(canary, ConfigStartGrayRequest.class));
         config.startGray(parse(key + " rule { percent: 50 }", ConfigStartGrayRequest.class));
         config.promoteGray(parse(key, ConfigEndGrayRequest.class));
@@ -121,13 +121,15 @@ class EventsTest {
                 "instance { service: 'shop' node: 'n' id: 'a' address: '127.0.0.1' checks { name: 'db' reported {} } }",
                 RegisterRequest.class));
         for (String result : List.of("PASSING output: 'ok'", "PASSING output: 'fine'", "CRITICAL output: 'down'")) {
-            discovery.updateCheck(parse(REF + " check: 'db' status: HEALTH_STATUS_" + result, UpdateCheckRequest.class));
+            discovery.updateCheck(
+                    parse(REF + " check: 'db' status: HEALTH_STATUS_" + result, UpdateCheckRequest.class));
         }
         discovery.updateInstance(parse(REF + " draining: true", UpdateInstanceRequest.class));
         discovery.deregister(parse(REF, DeregisterRequest.class));
 
         assertThat(Lists.reverse(list(root, ListEventsRequest.newBuilder()).getEventsList()))
-                .extracting(event -> (describe(event) + " " + event.getInstance().getOutput()).strip())
+                .extracting(
+                        event -> (describe(event) + " " + event.getInstance().getOutput()).strip())
                 .containsExactly(
                         "service created shop",
                         "health updated shop ok",
