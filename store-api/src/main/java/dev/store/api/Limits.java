@@ -263,6 +263,15 @@ public final class Limits {
     /** Most headers that a route sets and adds, in requests or in responses. */
     public static final int TRAFFIC_HEADERS = 100;
 
+    /** Most authorization rules of a traffic policy. */
+    public static final int TRAFFIC_CALLER_RULES = 256;
+
+    /** Most inbound listeners of a sidecar. */
+    public static final int XDS_INBOUND_PORTS = 16;
+
+    /** Most local ports of a proxy that lead to TCP services. */
+    public static final int XDS_TCP_PORTS = 256;
+
     /** Most bytes of the id and labels by which canary releases of traffic policies select a caller. */
     public static final int TRAFFIC_CALLER_BYTES = 1_024;
 

@@ -25,6 +25,9 @@ public final class RouteRules {
         if (own.hasTimeoutMs()) {
             rules.setTimeoutMs(own.getTimeoutMs());
         }
+        if (own.hasIdleTimeoutMs()) {
+            rules.setIdleTimeoutMs(own.getIdleTimeoutMs());
+        }
         // Each section is replaced as a whole, because a field-by-field mix of two retry policies makes no sense.
         if (own.hasRetry()) {
             rules.setRetry(own.getRetry());

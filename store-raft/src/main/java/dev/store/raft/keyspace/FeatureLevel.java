@@ -29,8 +29,14 @@ public final class FeatureLevel {
     /** Commands and records that the protocol adapters need to match the real servers, such as values of etcd's maximum size. */
     public static final int ADAPTER_PARITY = 5;
 
+    /**
+     * Gateways, and traffic policies with authorization and other fields that older members cannot parse. The state machine is
+     * unchanged, but an older member would serve xDS clients as if such a policy did not exist.
+     */
+    public static final int PROXY_POLICIES = 6;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = ADAPTER_PARITY;
+    public static final int NEWEST = PROXY_POLICIES;
 
     private FeatureLevel() {}
 

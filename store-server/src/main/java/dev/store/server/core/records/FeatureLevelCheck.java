@@ -1,5 +1,7 @@
 package dev.store.server.core.records;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -41,6 +43,19 @@ public final class FeatureLevelCheck {
     /** Completes with whether the level is in effect; fails if the cluster cannot commit an entry. */
     public CompletableFuture<Boolean> isReached() {
         return replica.featureLevel() >= level ? CompletableFuture.completedFuture(true) : shared();
+    }
+
+    /**
+     * Throws {@code NOT_READY} unless this member has seen the level take effect. Call it after {@link #isReached} has completed.
+     *
+     * @param feature describes the part of the request that needs the level
+     */
+    public void require(String feature) {
+        if (replica.featureLevel() < level) {
+            throw new StoreException(
+                    ErrorCode.NOT_READY,
+                    "some members do not support " + feature + "; finish the upgrade (see \"store status\")");
+        }
     }
 
     private synchronized CompletableFuture<Boolean> shared() {

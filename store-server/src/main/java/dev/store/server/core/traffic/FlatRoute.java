@@ -61,10 +61,14 @@ public record FlatRoute(
         TrafficRoute.Builder action =
                 route.toBuilder().setName(label).clearMatches().clearTargets().setRules(RouteRules.of(policy, route));
         for (TrafficTarget target : route.getTargetsList()) {
-            action.addTargetsBuilder()
+            TrafficTarget.Builder flat = action.addTargetsBuilder()
                     .setService(target.getService().isEmpty() ? service : target.getService())
+                    .setPort(target.getPort())
                     .setSubset(qualified(target.getSubset(), service))
                     .setWeight(TrafficShares.weight(route, target) * (TOTAL_WEIGHT / TrafficShares.WHOLE));
+            if (target.hasTls()) {
+                flat.setTls(TargetTls.withDefaults(target.getTls(), flat.getService()));
+            }
         }
         if (route.getTargetsCount() == 0) {
             action.addTargetsBuilder().setService(service).setWeight(TOTAL_WEIGHT);

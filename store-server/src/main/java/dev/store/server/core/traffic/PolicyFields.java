@@ -2,7 +2,10 @@ package dev.store.server.core.traffic;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.store.api.v1.TrafficAuthorization;
+import dev.store.api.v1.TrafficCallerRule;
 import dev.store.api.v1.TrafficRules;
+import dev.store.api.v1.TrafficTargetTls;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -42,6 +45,14 @@ final class PolicyFields {
         /** Whether the value is a text of any length, with line breaks. The validator of its message limits it. */
         boolean isVerbatim() {
             return Set.of("body", "jwks", "jwks_ca").contains(descriptor.getName());
+        }
+
+        /** Whether the policy is less secure without the field, so that an empty value is most likely a mistake. */
+        boolean isRestriction() {
+            return descriptor.getContainingType().equals(TrafficCallerRule.getDescriptor())
+                    || (descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                            && Set.of(TrafficAuthorization.getDescriptor(), TrafficTargetTls.getDescriptor())
+                                    .contains(descriptor.getMessageType()));
         }
 
         boolean isShare() {

@@ -68,6 +68,12 @@ public final class PolicyParser {
         return policy;
     }
 
+    /** The content as a tree; null if it is not a single document. */
+    @Nullable
+    JsonNode tree(String service, ConfigType type, ByteString content) {
+        return trees.tree(GROUP, service, type, content);
+    }
+
     private static TrafficPolicy read(
             String service, @Nullable JsonNode tree, boolean asWritten, Consumer<String> notes) {
         PolicyProblems problems = new PolicyProblems();
@@ -106,6 +112,13 @@ public final class PolicyParser {
     }
 
     static TrafficPolicy normalize(TrafficPolicy.Builder policy) {
+        if (policy.hasAuthorization()) {
+            policy.getAuthorizationBuilder().getAllowBuilderList().forEach(rule -> {
+                for (int i = 0; i < rule.getMethodsCount(); i++) {
+                    rule.setMethods(i, rule.getMethods(i).toUpperCase(Locale.ROOT));
+                }
+            });
+        }
         if (policy.hasRules()) {
             normalize(policy.getRulesBuilder());
         }

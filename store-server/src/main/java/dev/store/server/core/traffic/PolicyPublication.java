@@ -1,8 +1,10 @@
 package dev.store.server.core.traffic;
 
+import dev.store.api.configuration.Draft;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +31,12 @@ public final class PolicyPublication implements ContentRule {
     @Override
     public void check(Draft draft) {
         var unused = parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
+    }
+
+    @Override
+    public Optional<String> newFeature(Draft draft) {
+        return NewPolicyFields.firstIn(parser.tree(draft.name(), draft.type(), draft.content()))
+                .map(field -> field + " in traffic policies");
     }
 
     @Override

@@ -80,6 +80,10 @@ final class PolicyReader {
     private void field(String path, JsonNode value, PolicyFields.Field field, Message.Builder target) {
         FieldDescriptor descriptor = field.descriptor();
         boolean part = descriptor.isRepeated() || descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        if (field.isRestriction() && (value.isNull() || (value.isArray() && value.isEmpty()))) {
+            problems.add(path, "is empty (expected: a value; to lift this restriction, remove the field)");
+            return;
+        }
         if (part && value.isNull()) {
             // A section whose lines are all commented out.
             return;

@@ -10,10 +10,10 @@ import dev.store.api.v1.TrafficRedirect;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
+import dev.store.api.v1.TrafficTargetTls;
 import dev.store.server.core.settings.Suggestion;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -25,9 +25,9 @@ final class PolicyValidator {
     private static final Pattern SERVICE = Pattern.compile("[A-Za-z0-9._:@-]{1,128}");
     private static final Pattern SUBSET = Pattern.compile("[a-z0-9-]{1,63}");
     /** A host name, or a URI. */
-    private static final Pattern CERTIFIED =
-            Pattern.compile("(?=.{1,253}$)([a-z][a-z0-9+.-]*://[!-~]+|[A-Za-z0-9._-]+)");
+    static final Pattern CERTIFIED = Pattern.compile("(?=.{1,253}$)([a-z][a-z0-9+.-]*://[!-~]+|[A-Za-z0-9._-]+)");
 
+    private static final Pattern PORT = Pattern.compile("[A-Za-z0-9._:@-]{1,128}");
     private static final Set<Integer> REDIRECTS = Set.of(0, 301, 302, 303, 307, 308);
     private static final long HOUR_MS = 3_600_000;
 
@@ -73,6 +73,7 @@ final class PolicyValidator {
         }
         rules.rules("", policy.getRules());
         callers();
+        new AuthorizationValidator(problems).run(policy);
     }
 
     private void subset(String path, TrafficSubset subset) {
@@ -113,14 +114,18 @@ final class PolicyValidator {
 
     private void targets(String path, TrafficRoute route) {
         requireAtMost(path, route.getTargetsCount(), Limits.TRAFFIC_TARGETS);
-        Set<List<String>> seen = new HashSet<>();
+        Set<TrafficTarget> seen = new HashSet<>();
         int sum = 0;
         boolean whole = true;
         for (int i = 0; i < route.getTargetsCount(); i++) {
             TrafficTarget target = route.getTargets(i);
             String place = path + "[" + i + "]";
             target(place, target.getService(), target.getSubset());
-            if (!seen.add(List.of(service(target.getService()), target.getSubset()))) {
+            connection(place, target);
+            if (!seen.add(target.toBuilder()
+                    .setService(service(target.getService()))
+                    .clearWeight()
+                    .build())) {
                 problems.add(place, "duplicates another target (expected: each target at most once)");
             }
             if (!target.hasWeight() && route.getTargetsCount() > 1) {
@@ -133,6 +138,31 @@ final class PolicyValidator {
         }
         if (whole && route.getTargetsCount() > 0 && sum != TrafficShares.WHOLE) {
             problems.add(path, "the weights add up to " + sum + " (expected: " + TrafficShares.WHOLE + ")");
+        }
+    }
+
+    /** Validates how a target is called. */
+    private void connection(String path, TrafficTarget target) {
+        if (!target.getPort().isEmpty() && !PORT.matcher(target.getPort()).matches()) {
+            problems.add(
+                    path + ".port",
+                    PrintableText.of(target.getPort()) + " (expected: the name of a registered port, such as admin)");
+        }
+        if (!target.hasTls()) {
+            return;
+        }
+        TrafficTargetTls tls = TargetTls.withDefaults(target.getTls(), service(target.getService()));
+        if (!TargetTls.isServerName(tls.getServerName())) {
+            problems.add(
+                    path + ".tls.serverName",
+                    PrintableText.of(tls.getServerName())
+                            + " (expected: the host name or IP address in the instances' certificates)");
+        }
+        if (!TargetTls.isCa(tls.getCa())) {
+            problems.add(
+                    path + ".tls.ca",
+                    PrintableText.of(tls.getCa())
+                            + " (expected: system, store, or the absolute path of a .pem or .crt file on the proxies)");
         }
     }
 

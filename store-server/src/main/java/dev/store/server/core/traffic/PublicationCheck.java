@@ -5,6 +5,7 @@ import dev.store.api.text.PrintableText;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficValueMatch;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -96,13 +97,16 @@ final class PublicationCheck {
     }
 
     private static void destinations(TrafficPolicy policy, PolicyProblems problems) {
-        Set<List<String>> destinations = new HashSet<>();
+        Set<TrafficTarget> destinations = new HashSet<>();
         for (TrafficRoute route : policy.getRoutesList()) {
             route.getTargetsList()
-                    .forEach(target -> destinations.add(List.of(target.getService(), target.getSubset())));
+                    .forEach(target ->
+                            destinations.add(target.toBuilder().clearWeight().build()));
             if (route.hasMirror()) {
-                destinations.add(List.of(
-                        route.getMirror().getService(), route.getMirror().getSubset()));
+                destinations.add(TrafficTarget.newBuilder()
+                        .setService(route.getMirror().getService())
+                        .setSubset(route.getMirror().getSubset())
+                        .build());
             }
         }
         if (destinations.size() > Limits.TRAFFIC_DESTINATIONS) {

@@ -130,13 +130,25 @@ final class RouteMerge {
                     List.of(target.toBuilder().setWeight(FlatRoute.TOTAL_WEIGHT).build());
             for (TrafficTarget part : replaced.getOrDefault(target, whole)) {
                 double share = (double) target.getWeight() * part.getWeight() / FlatRoute.TOTAL_WEIGHT;
-                weights.merge(part.toBuilder().clearWeight().build(), (int) Math.ceil(share), Integer::sum);
+                weights.merge(calledAs(target, part).clearWeight().build(), (int) Math.ceil(share), Integer::sum);
             }
         }
         return weights.entrySet().stream()
                 .map(target ->
                         target.getKey().toBuilder().setWeight(target.getValue()).build())
                 .toList();
+    }
+
+    /** The port and the TLS of an outer target apply to all instances of its service that the inner route selects. */
+    private static TrafficTarget.Builder calledAs(TrafficTarget outer, TrafficTarget inner) {
+        TrafficTarget.Builder both = inner.toBuilder();
+        if (inner.getService().equals(outer.getService())) {
+            both.setPort(outer.getPort().isEmpty() ? inner.getPort() : outer.getPort());
+            if (outer.hasTls()) {
+                both.setTls(outer.getTls());
+            }
+        }
+        return both;
     }
 
     /** The action of a route that sends all its calls to the inner route. The outer route's rules and mirror take precedence. */

@@ -42,6 +42,7 @@ final class RulesValidator {
      */
     void rules(String place, TrafficRules rules) {
         time(place + "timeout", rules.getTimeoutMs(), DAY_MS);
+        time(place + "idleTimeout", rules.getIdleTimeoutMs(), DAY_MS);
         if (rules.hasRetry()) {
             retry(place + "retry", rules.getRetry(), rules.getTimeoutMs());
         }

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration;
 
 import dev.store.api.error.StoreException;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
@@ -8,6 +9,7 @@ import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ContentTrees;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.Records;
 import dev.store.server.service.configuration.format.ContentParser;
@@ -62,7 +64,11 @@ public final class ConfigModule implements ServerModule {
                 headers,
                 serverContext.reads().pool(),
                 new OptimisticTxnRunner(records),
-                new PublishValidator(view, rules, serverContext.authorizer()),
+                new PublishValidator(
+                        view,
+                        rules,
+                        serverContext.authorizer(),
+                        new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PROXY_POLICIES)),
                 new VersionExpiry(view, serverContext.reads(), System::currentTimeMillis),
                 serverContext.authorizer());
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(

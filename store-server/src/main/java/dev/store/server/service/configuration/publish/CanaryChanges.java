@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts, updates, promotes and aborts canary releases. */
@@ -80,6 +81,12 @@ public final class CanaryChanges {
         return new Change(caller, name, false) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
+                return context.validator()
+                        .awaitFeatureLevel(Stream.of(name))
+                        .thenCompose(known -> planInPool(revision));
+            }
+
+            private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(long revision) {
                 return context.pool().submit(() -> {
                     EntryState state = context.view().entry(name);
                     RecordCommand command = RecordCommand.by(caller);

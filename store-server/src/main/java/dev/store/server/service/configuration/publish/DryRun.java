@@ -28,6 +28,12 @@ public final class DryRun {
     }
 
     public CompletableFuture<ConfigPublishResponse> run() {
+        return context.validator()
+                .awaitFeatureLevel(order.drafts().stream().map(Publication.Item::name))
+                .thenCompose(known -> outcomes());
+    }
+
+    private CompletableFuture<ConfigPublishResponse> outcomes() {
         return context.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
             ReadOptions local = ReadOptions.newBuilder()
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)

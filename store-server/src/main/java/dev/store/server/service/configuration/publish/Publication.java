@@ -73,8 +73,10 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigPublishResponse>> plan(long revision) {
-        return context.expiry()
-                .oldestToKeep(order.drafts.stream().map(Item::name).toList())
+        return context.validator()
+                .awaitFeatureLevel(order.drafts.stream().map(Item::name))
+                .thenCompose(known -> context.expiry()
+                        .oldestToKeep(order.drafts.stream().map(Item::name).toList()))
                 .thenCompose(young -> {
                     boolean heavy = order.drafts.stream().anyMatch(this::heavy);
                     return heavy
