@@ -1,5 +1,7 @@
 package dev.store.cli.xds;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
 import dev.store.cli.call.BlockingClient;
@@ -84,8 +86,36 @@ final class XdsBootstrap extends CallCommand {
             names = "--service",
             paramLabel = "NAME",
             order = 7,
-            description = "For Envoy: a service to route to; may be repeated. Default: all services of the namespace.")
+            description =
+                    "For Envoy: a service to route to; may be repeated. Default: all services of the namespace. With --app and"
+                            + " without --serves, the first one is the application's own service instead.")
     List<String> services = List.of();
+
+    @Option(
+            names = "--app",
+            paramLabel = "[PROTOCOL://][HOST:]PORT",
+            order = 7,
+            description =
+                    "For Envoy: the address of the local application, which gets an inbound listener; may be repeated."
+                            + " Protocols: http (default), http2, grpc, tcp. Default host: 127.0.0.1.")
+    List<String> apps = List.of();
+
+    @Option(
+            names = "--inbound",
+            paramLabel = "[IP:]PORT",
+            order = 7,
+            description =
+                    "For Envoy: the address of the inbound listener, once for each --app. Register this port for the instance."
+                            + " Default: 0.0.0.0:15006.")
+    List<String> inbound = List.of();
+
+    @Option(
+            names = "--tcp",
+            paramLabel = "[IP:]PORT=SERVICE",
+            order = 7,
+            description =
+                    "For Envoy: a local port that leads to a TCP service, such as 16379=redis; may be repeated. Default IP: 127.0.0.1.")
+    List<String> tcp = List.of();
 
     @Option(
             names = "--app-cert",
@@ -119,8 +149,8 @@ final class XdsBootstrap extends CallCommand {
             names = "--serves",
             paramLabel = "SERVICE",
             order = 12,
-            description = "For gRPC: the application's server requires client certificates as this service's traffic"
-                    + " policy specifies.")
+            description =
+                    "The application's service, whose tls and authorization apply to the gRPC server, or to Envoy's inbound listener.")
     String serves = "";
 
     @Option(
@@ -145,6 +175,7 @@ final class XdsBootstrap extends CallCommand {
     @Override
     protected int run(BlockingClient grpcClient) throws IOException {
         Map<String, String> security = cluster.config(context.environment()).variables();
+        boolean firstIsServed = !apps.isEmpty() && serves.isEmpty() && !services.isEmpty();
         XdsBootstrapRequest request = XdsBootstrapRequest.newBuilder()
                 .setType(client.type)
                 .setNode(node.isEmpty() ? context.environment().getOrDefault("HOSTNAME", "app") : node)
@@ -156,18 +187,35 @@ final class XdsBootstrap extends CallCommand {
                 .setCertFile(ConnectionConfig.absolute(security.getOrDefault("STORE_CERT", "")))
                 .setKeyFile(ConnectionConfig.absolute(security.getOrDefault("STORE_KEY", "")))
                 .setListen(listen)
-                .addAllServices(services)
+                .addAllServices(firstIsServed ? services.subList(1, services.size()) : services)
+                .addAllApps(apps)
+                .addAllInbound(inbound)
+                .addAllTcp(tcp)
                 .setAppCertFile(ConnectionConfig.absolute(certificate))
                 .setAppKeyFile(ConnectionConfig.absolute(key))
                 .setAppCaFile(ConnectionConfig.absolute(appCaFile))
                 .setRefreshMs(Durations.parseMillis("--app-refresh", refresh))
-                .setServes(serves)
+                .setServes(firstIsServed ? services.get(0) : serves)
                 .putAllLabels(labels)
                 .setSeparateMembers(separateMembers)
                 .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
         String file = grpcClient.unary(XdsMethods.bootstrap(), request).getText();
+        if ((!tcp.isEmpty() && !file.contains("\"tcp\"")) || (!apps.isEmpty() && !file.contains("\"apps\""))) {
+            throw new StoreException(
+                    ErrorCode.NOT_READY, "this member does not support --app and --tcp; finish the upgrade");
+        }
         context.print(file);
+        printNotes(request, file, security);
+        return ExitCode.OK;
+    }
+
+    private void printNotes(XdsBootstrapRequest request, String file, Map<String, String> security) {
+        if (request.getAppsCount() > 0 && request.getCertFile().isEmpty()) {
+            context.err()
+                    .println(
+                            "note: without --cert, the sidecar gets no certificate from Store, and cannot use mutual TLS.");
+        }
         if (file.indexOf(SERVER) != file.lastIndexOf(SERVER)) {
             context.err()
                     .println("note: with this file, "
@@ -181,6 +229,5 @@ final class XdsBootstrap extends CallCommand {
                     .println("note: the file holds no token, so its client is anonymous. Issue a certificate with"
                             + " `store cert client USER`, and pass it with --cert and --key.");
         }
-        return ExitCode.OK;
     }
 }

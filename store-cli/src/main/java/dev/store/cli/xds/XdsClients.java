@@ -11,7 +11,9 @@ import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
 import dev.store.cli.print.Columns;
 import dev.store.cli.print.Json;
+import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,8 +22,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clients",
         header = "List the xDS clients that are connected to any member.",
-        description = "STATE is `synced` if the client has acknowledged (ACK) the last update, and `sent` while the"
-                + " ACK is pending. If the client rejected the update (NACK), STATE shows the reason.")
+        description =
+                "STATE is `synced` if the client has acknowledged (ACK) the last update, and `sent` while the"
+                        + " ACK is pending. If the client rejected the update (NACK), STATE shows the reason. Warnings name the parts of policies that a client cannot apply.")
 final class XdsClients extends CallCommand {
     private static final Columns<XdsClient> COLUMNS = new Columns<XdsClient>()
             .text("NODE", "node", XdsClient::getNode)
@@ -41,7 +44,8 @@ final class XdsClients extends CallCommand {
             .rightAligned()
             .cell("STATE", XdsClients::state)
             .flexible()
-            .field(XdsClients::kinds);
+            .field(XdsClients::kinds)
+            .field(XdsClients::sidecar);
 
     @Option(names = "--refused", order = 1, description = "List only clients that rejected (NACK) their last update.")
     boolean refused;
@@ -59,6 +63,10 @@ final class XdsClients extends CallCommand {
         clients.add(response.getClientsList());
         response.getSilentMembersList().forEach(member -> context.err()
                 .println("store: " + member + " is not responding; its clients are not listed"));
+        for (XdsClient client : cluster.json() ? List.<XdsClient>of() : response.getClientsList()) {
+            client.getWarningsList().forEach(warning -> context.err()
+                    .println(Text.escapeControls("warning: " + client.getNode() + ": " + warning)));
+        }
         if (response.getMore()) {
             context.err().println("store: there are more clients than are shown");
         }
@@ -77,11 +85,19 @@ final class XdsClients extends CallCommand {
         }
         boolean waits = client.getKindsList().stream()
                 .anyMatch(kind -> kind.getAcknowledgedRevision() < kind.getSentRevision());
-        return waits ? "sent" : "synced";
+        return (waits ? "sent" : "synced") + (client.getWarningsCount() > 0 ? ", with warnings" : "");
     }
 
     private static String rejectedResources(XdsClientKind kind) {
         return kind.getRejectedCount() == 0 ? "" : String.join(" and ", kind.getRejectedList()) + ": ";
+    }
+
+    private static void sidecar(Json json, XdsClient client) {
+        json.field("serves", client.getServes()).array("inbound");
+        client.getInboundList().forEach(json::element);
+        json.endArray().array("warnings");
+        client.getWarningsList().forEach(json::element);
+        json.endArray();
     }
 
     private static void kinds(Json json, XdsClient client) {

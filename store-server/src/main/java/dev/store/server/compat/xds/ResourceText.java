@@ -13,9 +13,11 @@ import dev.store.server.compat.xds.v3.DownstreamTlsContext;
 import dev.store.server.compat.xds.v3.HTTPFault;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
+import dev.store.server.compat.xds.v3.HttpRbac;
 import dev.store.server.compat.xds.v3.LeastRequest;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.LocalRateLimit;
+import dev.store.server.compat.xds.v3.NetworkRbac;
 import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
 import dev.store.server.compat.xds.v3.Random;
 import dev.store.server.compat.xds.v3.RingHash;
@@ -23,6 +25,8 @@ import dev.store.server.compat.xds.v3.RoundRobin;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.compat.xds.v3.Secret;
+import dev.store.server.compat.xds.v3.TcpProxy;
+import dev.store.server.compat.xds.v3.TlsInspector;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.compat.xds.v3.WrrLocality;
 import java.util.List;
@@ -41,6 +45,10 @@ public final class ResourceText {
                             HttpConnectionManager.getDescriptor(),
                             HttpProtocolOptions.getDescriptor(),
                             Router.getDescriptor(),
+                            HttpRbac.RBAC.getDescriptor(),
+                            NetworkRbac.RBAC.getDescriptor(),
+                            TcpProxy.getDescriptor(),
+                            TlsInspector.getDescriptor(),
                             PreviousHostsPredicate.getDescriptor(),
                             HTTPFault.getDescriptor(),
                             LocalRateLimit.getDescriptor(),

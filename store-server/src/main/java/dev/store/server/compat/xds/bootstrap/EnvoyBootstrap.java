@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.server.compat.xds.resource.HostAddresses;
+import dev.store.server.compat.xds.resource.TransportSocketBuilder;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.settings.Endpoint;
@@ -12,7 +13,6 @@ import java.util.List;
 /** Generates the bootstrap file for Envoy. */
 final class EnvoyBootstrap {
     private static final String TYPES = "type.googleapis.com/";
-    private static final String SYSTEM_FILE = "/etc/ssl/certs/ca-certificates.crt";
 
     /** The cluster of the members, under a name that no service can have. */
     private static final String CONTROL_PLANE = "store+members";
@@ -40,6 +40,7 @@ final class EnvoyBootstrap {
         if (request.getServicesCount() > 0) {
             request.getServicesList().forEach(metadata.putArray("services")::add);
         }
+        SidecarPorts.write(request, metadata);
         file.set("node", node);
         ObjectNode dynamic = file.putObject("dynamic_resources");
         ObjectNode stream =
@@ -103,7 +104,9 @@ final class EnvoyBootstrap {
                 .putObject("typed_config")
                 .put("@type", TYPES + UpstreamTlsContext.getDescriptor().getFullName())
                 .putObject("common_tls_context");
-        String caFile = request.getCaFile().equals(XdsBootstrapFile.SYSTEM) ? SYSTEM_FILE : request.getCaFile();
+        String caFile = request.getCaFile().equals(XdsBootstrapFile.SYSTEM)
+                ? TransportSocketBuilder.SYSTEM_CA_FILE
+                : request.getCaFile();
         ObjectNode valid = tls.putObject("validation_context");
         valid.putObject("trusted_ca").put("filename", caFile);
         names(valid.putArray("match_typed_subject_alt_names"));

@@ -80,12 +80,16 @@ public final class XdsBootstrapFile {
     private void validateApplicationOptions() {
         boolean files =
                 !request.getAppCertFile().isEmpty() || !request.getAppCaFile().isEmpty();
-        if (request.getType() == XdsClientType.XDS_CLIENT_TYPE_ENVOY
-                && (files || !request.getServes().isEmpty())) {
-            throw invalid(
-                    files ? "app_cert_file" : "serves",
-                    "for Envoy",
-                    "for gRPC only; proxies get their certificates from the members, see tls.proxy-certificates");
+        if (request.getType() == XdsClientType.XDS_CLIENT_TYPE_ENVOY) {
+            if (files) {
+                throw invalid(
+                        "app_cert_file",
+                        "for Envoy",
+                        "for gRPC only; proxies get their certificates from the members, see tls.proxy-certificates");
+            }
+            var unused = SidecarPorts.of(request, namespace);
+        } else if (SidecarPorts.areRequested(request)) {
+            throw invalid("apps, inbound or tcp", "for gRPC", "for Envoy only");
         }
         if (request.getAppCertFile().isEmpty() != request.getAppCaFile().isEmpty()) {
             throw invalid(
@@ -223,7 +227,7 @@ public final class XdsBootstrapFile {
         }
     }
 
-    private static StoreException invalid(String field, String found, String expected) {
+    static StoreException invalid(String field, String found, String expected) {
         return new StoreException(ErrorCode.INVALID_ARGUMENT, field + ": " + found + " (expected: " + expected + ")");
     }
 }

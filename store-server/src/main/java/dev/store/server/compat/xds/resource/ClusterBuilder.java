@@ -7,6 +7,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficBreaker;
+import dev.store.api.v1.TrafficTargetTls;
 import dev.store.server.compat.xds.v3.ApiVersion;
 import dev.store.server.compat.xds.v3.CircuitBreakers;
 import dev.store.server.compat.xds.v3.Cluster;
@@ -23,7 +24,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds cluster resources (CDS), which say how the instances of a service or subset are called. */
-final class ClusterBuilder {
+public final class ClusterBuilder {
     private static final String HTTP = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
 
     /** Set explicitly, because clients apply a default limit if there is none. */
@@ -47,8 +48,11 @@ final class ClusterBuilder {
     private ClusterBuilder() {}
 
     static Cluster of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
-        boolean encrypted = TransportSocketBuilder.clientUsesTls(name, serviceState, nodeInfo);
-        List<Port> ports = nodeInfo.isProxy() ? ports(serviceState.service(), name, nodeInfo, encrypted) : List.of();
+        TrafficTargetTls verified = name.targetTls();
+        boolean encrypted = verified == null && TransportSocketBuilder.clientUsesTls(name, serviceState, nodeInfo);
+        List<Port> ports = nodeInfo.isProxy()
+                ? ports(serviceState.service(), name, nodeInfo, encrypted || verified != null)
+                : List.of();
         boolean http2 = name.port().equals(PortSelector.GRPC)
                 || (!ports.isEmpty() && ports.stream().allMatch(PortSelector::isHttp2));
         Cluster.EdsClusterConfig.Builder endpoints =
@@ -68,6 +72,8 @@ final class ClusterBuilder {
         }
         if (encrypted) {
             cluster.setTransportSocket(TransportSocketBuilder.upstream(name, serviceState.policy(), nodeInfo, http2));
+        } else if (verified != null && nodeInfo.isProxy()) {
+            cluster.setTransportSocket(TransportSocketBuilder.verified(verified, nodeInfo, http2));
         } else if (ports.stream().anyMatch(PortSelector::isEncrypted)) {
             cluster.addTransportSocketMatches(TransportSocketBuilder.forTlsOnlyPorts(http2));
         }
@@ -80,6 +86,36 @@ final class ClusterBuilder {
         }
         if (http2 || ports.stream().anyMatch(PortSelector::isHttp2)) {
             cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(http2)));
+        }
+        return cluster.build();
+    }
+
+    /** The cluster by which a sidecar reaches its application. */
+    public static Cluster application(String name, dev.store.server.settings.Endpoint app, boolean http2) {
+        Cluster.Builder cluster = Cluster.newBuilder()
+                .setName(name)
+                .setType(
+                        HostAddresses.isLiteral(app.host())
+                                ? Cluster.DiscoveryType.STATIC
+                                : Cluster.DiscoveryType.STRICT_DNS)
+                .setDnsLookupFamily(Cluster.DnsLookupFamily.V4_PREFERRED)
+                .setCircuitBreakers(CircuitBreakers.newBuilder()
+                        .addThresholds(CircuitBreakers.Thresholds.newBuilder()
+                                .setMaxConnections(NO_LIMIT)
+                                .setMaxPendingRequests(NO_LIMIT)
+                                .setMaxRequests(NO_LIMIT)
+                                .setMaxRetries(NO_LIMIT)));
+        cluster.getLoadAssignmentBuilder()
+                .setClusterName(name)
+                .addEndpointsBuilder()
+                .addLbEndpointsBuilder()
+                .getEndpointBuilder()
+                .getAddressBuilder()
+                .getSocketAddressBuilder()
+                .setAddress(app.host())
+                .setPortValue(app.port());
+        if (http2) {
+            cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(true)));
         }
         return cluster.build();
     }

@@ -69,7 +69,9 @@ final class EndpointBuilder {
             Function<String, @Nullable String> addresses) {
         ClusterLoadAssignment.Builder all = ClusterLoadAssignment.newBuilder().setClusterName(name.written());
         ResolvedService service = serviceState.service();
-        if (service == null) {
+        boolean verified = name.targetTls() != null;
+        // A gRPC client cannot verify the instances of such a target, and must not call them in plaintext.
+        if (service == null || (verified && !nodeInfo.isProxy())) {
             return all.build();
         }
         List<InstanceState> selected = selected(name, service, definer);
@@ -85,7 +87,7 @@ final class EndpointBuilder {
                 .reduce(MAX_WEIGHT, Math::max);
         for (int i = 0; i < priorities.length; i++) {
             Instance instance = selected.get(i).getInstance();
-            Port port = PortSelector.of(instance, name.port(), nodeInfo, name.isEncrypted());
+            Port port = PortSelector.of(instance, name.port(), nodeInfo, name.isEncrypted() || verified);
             String address = addresses.apply(instance.getAddress());
             if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
                 long given = roundRobin || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();

@@ -13,8 +13,10 @@ import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.compat.xds.v3.SocketAddress;
 import dev.store.server.compat.xds.v3.TrafficDirection;
 import dev.store.server.compat.xds.v3.VirtualHost;
+import dev.store.server.core.traffic.CallerRules;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.settings.Endpoint;
+import java.util.List;
 
 /**
  * Builds the listener resource of a gRPC server; see <a
@@ -26,11 +28,11 @@ final class InboundListenerBuilder {
     /**
      * Builds the listener.
      *
-     * @param known whether the server may read its service. If not, it must require client certificates, because its
-     *     policy might
+     * @param serviceState has the {@linkplain RbacBuilder#unreadable substitute} for a policy that the server may not read
      */
-    static Listener of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo, boolean known) {
+    static Listener of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
         Endpoint listen = Endpoint.parse(name.port());
+        boolean enforced = CallerRules.isEnforced(serviceState.policy());
         HttpConnectionManager manager = HttpConnectionManager.newBuilder()
                 .setStatPrefix(name.service())
                 .setRouteConfig(RouteConfiguration.newBuilder()
@@ -41,6 +43,11 @@ final class InboundListenerBuilder {
                                 .addRoutes(Route.newBuilder()
                                         .setMatch(RouteMatchBuilder.ALL)
                                         .setNonForwardingAction(NonForwardingAction.getDefaultInstance()))))
+                .addAllHttpFilters(
+                        enforced
+                                ? List.of(ApiListenerBuilder.filter(
+                                        RbacBuilder.HTTP_FILTER, RbacBuilder.grpc(serviceState.policy())))
+                                : List.of())
                 .addHttpFilters(ApiListenerBuilder.filter("envoy.filters.http.router", Router.getDefaultInstance()))
                 .build();
         FilterChain.Builder chain = FilterChain.newBuilder()
@@ -48,7 +55,10 @@ final class InboundListenerBuilder {
                 .addFilters(Filter.newBuilder()
                         .setName("envoy.filters.network.http_connection_manager")
                         .setTypedConfig(Any.pack(manager)));
-        if (!known || TransportSocketBuilder.serverRequiresTls(listen.port(), serviceState, nodeInfo)) {
+        // A server without a certificate would reject a listener with TLS, and keep its previous one, which has no
+        // rules.
+        if ((nodeInfo.certified() || !enforced)
+                && TransportSocketBuilder.serverRequiresTls(listen.port(), serviceState, nodeInfo)) {
             chain.setTransportSocket(TransportSocketBuilder.downstream());
         }
         return Listener.newBuilder()

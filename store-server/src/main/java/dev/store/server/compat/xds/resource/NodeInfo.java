@@ -7,6 +7,7 @@ import dev.store.api.v1.XdsClient;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.compat.xds.v3.SemanticVersion;
 import dev.store.server.core.canary.CanaryCandidate;
+import java.util.List;
 
 /**
  * The properties of an xDS client that determine its resources. Clients with equal properties get the same bytes.
@@ -87,6 +88,18 @@ public record NodeInfo(
         return text.length() > Limits.DISCOVERY_NAME_CHARACTERS
                 ? text.substring(0, Limits.DISCOVERY_NAME_CHARACTERS)
                 : text;
+    }
+
+    /** A field of the node's metadata that is a list of strings; empty if it is missing. */
+    public static List<String> metadataStrings(Node node, String field) {
+        return node
+                .getMetadata()
+                .getFieldsOrDefault(field, Value.getDefaultInstance())
+                .getListValue()
+                .getValuesList()
+                .stream()
+                .map(Value::getStringValue)
+                .toList();
     }
 
     /** A string field of the node's metadata; empty if it is missing. */

@@ -1,9 +1,12 @@
 package dev.store.server.compat.xds.resource;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.TrafficTarget;
+import dev.store.api.v1.TrafficTargetTls;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Endpoints that are called with TLS have a separate name, {@code …#[SUBSET]#tls}, so that a client never mixes up
  * TLS and plaintext ports during an update. The listener of a server is named {@code server:NAMESPACE/SERVICE/IP:PORT}.
+ * A cluster that is called with ordinary TLS has the suffix {@code #verify=SERVER_NAME,CA}.
  *
  * @param written the name as the client wrote it, which the resource must have
  * @param base the name without the subset
@@ -33,6 +37,7 @@ public record ResourceName(
     public static final ServiceKey SECRETS = new ServiceKey("", "secrets");
 
     private static final String TLS = "#tls";
+    private static final String VERIFY = "#verify=";
     private static final Pattern PORT_NUMBER = Pattern.compile("(.+):[0-9]+");
     private static final int PARTS = 3;
     private static final int CHARACTERS = 4 * Limits.DISCOVERY_NAME_CHARACTERS;
@@ -52,6 +57,15 @@ public record ResourceName(
 
     /** Parses a name; null if it is invalid. */
     public static @Nullable ResourceName parse(String written, String ownNamespace) {
+        int verify = written.indexOf(VERIFY);
+        if (verify >= 0) {
+            ResourceName plain = parse(written.substring(0, verify), ownNamespace);
+            boolean valid = plain != null
+                    && plain.isPlain()
+                    && written.length() <= 2 * CHARACTERS
+                    && written.indexOf(',', verify) > 0;
+            return valid ? Objects.requireNonNull(plain).as(written) : null;
+        }
         if (isServer(written)) {
             ResourceName listening = parse(written.substring(SERVER.length()), "");
             return listening == null || !listening.isListening() ? null : listening.as(written);
@@ -86,7 +100,7 @@ public record ResourceName(
      * service name has no slash.
      */
     private static boolean isServer(String written) {
-        return written.startsWith(SERVER) && written.indexOf('/') > 0;
+        return written.startsWith(SERVER) && written.indexOf('/') > 0 && !written.contains(VERIFY);
     }
 
     private static boolean isEncrypted(String written) {
@@ -106,13 +120,48 @@ public record ResourceName(
     }
 
     /** Whether this is the name of a server's listener. */
-    boolean isServer() {
+    public boolean isServer() {
         return isServer(written);
     }
 
     /** Whether this is the name of endpoints that are called with TLS. */
     boolean isEncrypted() {
         return isEncrypted(written);
+    }
+
+    /** Whether this names a service, a port or a subset, and says nothing about how it is called. */
+    public boolean isPlain() {
+        return !isServer() && !isEncrypted() && !written.contains(VERIFY);
+    }
+
+    /** How the instances are verified if they are called with ordinary TLS; otherwise null. */
+    @Nullable
+    TrafficTargetTls targetTls() {
+        int verify = written.indexOf(VERIFY);
+        if (verify < 0) {
+            return null;
+        }
+        String[] parts = written.substring(verify + VERIFY.length()).split(",", 2);
+        return TrafficTargetTls.newBuilder()
+                .setServerName(parts[0])
+                .setCa(parts[parts.length - 1])
+                .build();
+    }
+
+    /**
+     * The name of the cluster for a target of a {@link FlatRoute} of this service.
+     *
+     * @param grpcPort whether the cluster is the one for the service's separate gRPC port, unless the target names a port
+     */
+    String cluster(TrafficTarget target, boolean grpcPort) {
+        String other = target.getService();
+        String name = target.getPort().isEmpty()
+                ? cluster(other, target.getSubset(), grpcPort)
+                : withSubset(namespace + "/" + other + "/" + target.getPort(), other, target.getSubset());
+        return target.hasTls()
+                ? name + VERIFY + target.getTls().getServerName() + ","
+                        + target.getTls().getCa()
+                : name;
     }
 
     /** The name of a cluster's endpoints when they are called with TLS. */
@@ -132,6 +181,10 @@ public record ResourceName(
         if (grpcPort && (port.isEmpty() || !other.equals(service))) {
             name = namespace + "/" + other + "/" + PortSelector.GRPC;
         }
+        return withSubset(name, other, qualifiedSubset);
+    }
+
+    private static String withSubset(String name, String other, String qualifiedSubset) {
         if (qualifiedSubset.isEmpty()) {
             return name;
         }

@@ -113,6 +113,16 @@ public final class RouteBuilder {
         }
     }
 
+    /** The route for calls that meet no condition, which TCP connections take. */
+    public FlatRoute defaultRoute() {
+        return routes.get(routes.size() - 1);
+    }
+
+    /** The name of the cluster for a target of one of the routes. */
+    public String cluster(TrafficTarget target) {
+        return cluster(target, false);
+    }
+
     /** Reports the rate limit of each route that has one. */
     public void forEachLimit(BiConsumer<RateLimitFilters.Bucket, TrafficRateLimit> action) {
         routes.stream()
@@ -201,12 +211,15 @@ public final class RouteBuilder {
         if (nodeInfo.isProxy()) {
             // Zero turns off Envoy's default of 15 seconds, which would also cut off streams.
             action.setTimeout(timeout);
+            if (rules.getIdleTimeoutMs() > 0) {
+                action.setIdleTimeout(Durations.fromMillis(rules.getIdleTimeoutMs()));
+            }
             ProxyRoute.complete(action, route, route.action().hasMirror() ? cluster(mirror(route), grpc) : "");
         }
         return action.build();
     }
 
     private String cluster(TrafficTarget target, boolean grpc) {
-        return name.cluster(target.getService(), target.getSubset(), grpc && hasGrpcPort.test(target.getService()));
+        return name.cluster(target, grpc && hasGrpcPort.test(target.getService()));
     }
 }

@@ -9,6 +9,7 @@ import com.google.protobuf.util.Durations;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficTargetTls;
 import dev.store.server.compat.xds.v3.CertificateProviderPluginInstance;
 import dev.store.server.compat.xds.v3.CertificateValidationContext;
 import dev.store.server.compat.xds.v3.Cluster;
@@ -21,6 +22,7 @@ import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.TargetTls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransportSocketBuilder {
     /** The name of the certificate provider in a gRPC bootstrap file. */
     public static final String FILES = "default";
+
+    /** The CA bundle of Debian, Ubuntu, Alpine and Envoy's images. */
+    public static final String SYSTEM_CA_FILE = "/etc/ssl/certs/ca-certificates.crt";
 
     private static final String SOCKET = "envoy.transport_sockets.tls";
 
@@ -139,6 +144,53 @@ public final class TransportSocketBuilder {
         }
         return socket(
                 UpstreamTlsContext.newBuilder().setCommonTlsContext(common).build());
+    }
+
+    /** Ordinary TLS: the proxy verifies the instance's certificate, and presents none. */
+    static TransportSocket verified(TrafficTargetTls tls, NodeInfo nodeInfo, boolean http2) {
+        boolean address = HostAddresses.isLiteral(tls.getServerName());
+        CertificateValidationContext.Builder valid = CertificateValidationContext.newBuilder()
+                .addMatchTypedSubjectAltNames(SubjectAltNameMatcher.newBuilder()
+                        .setSanType(
+                                address ? SubjectAltNameMatcher.SanType.IP_ADDRESS : SubjectAltNameMatcher.SanType.DNS)
+                        .setMatcher(exactly(tls.getServerName())));
+        CommonTlsContext.Builder common = CommonTlsContext.newBuilder();
+        if (tls.getCa().equals(TargetTls.STORE)) {
+            common.getCombinedValidationContextBuilder()
+                    .setDefaultValidationContext(valid)
+                    .setValidationContextSdsSecretConfig(secret(ProxySecrets.CA_BUNDLE, nodeInfo));
+        } else {
+            valid.getTrustedCaBuilder()
+                    .setFilename(tls.getCa().equals(TargetTls.SYSTEM) ? SYSTEM_CA_FILE : tls.getCa());
+            common.setValidationContext(valid);
+        }
+        if (http2) {
+            common.addAlpnProtocols("h2");
+        }
+        return socket(UpstreamTlsContext.newBuilder()
+                .setCommonTlsContext(common)
+                .setSni(address ? "" : tls.getServerName())
+                .build());
+    }
+
+    /**
+     * The transport socket of a sidecar's inbound listener, which requires client certificates.
+     *
+     * @param http whether it offers HTTP/2 and HTTP/1.1 by ALPN
+     */
+    public static TransportSocket inbound(NodeInfo nodeInfo, boolean http) {
+        CommonTlsContext.Builder common = CommonTlsContext.newBuilder()
+                .addTlsCertificateSdsSecretConfigs(secret(ProxySecrets.CERTIFICATE, nodeInfo));
+        common.getCombinedValidationContextBuilder()
+                .setDefaultValidationContext(CertificateValidationContext.getDefaultInstance())
+                .setValidationContextSdsSecretConfig(secret(ProxySecrets.CA_BUNDLE, nodeInfo));
+        return socket(DownstreamTlsContext.newBuilder()
+                .setCommonTlsContext(common.addAllAlpnProtocols(http ? List.of("h2", "http/1.1") : List.of()))
+                .setRequireClientCertificate(BoolValue.of(true))
+                // A resumed session would outlive the expiry of its certificate, or the removal of its CA.
+                .setDisableStatelessSessionResumption(true)
+                .setDisableStatefulSessionResumption(true)
+                .build());
     }
 
     /** The transport socket of a gRPC server that requires client certificates. */

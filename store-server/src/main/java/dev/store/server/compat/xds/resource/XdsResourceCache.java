@@ -82,6 +82,16 @@ public final class XdsResourceCache {
         if (known && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
             return null;
         }
+        if (!known && kind == ResourceKind.LISTENER && name.isServer()) {
+            TrafficPolicy substitute =
+                    RbacBuilder.unreadable(orNone(policies.policyFor(client, name.namespace(), name.service()))
+                            .getPolicy());
+            return shared(
+                    kind,
+                    name.written(),
+                    List.of(by, substitute),
+                    () -> InboundListenerBuilder.of(name, new ServiceState(null, substitute), by));
+        }
         ResolvedService service = known ? services.service(name.namespace(), name.service()) : null;
         TrafficVersion own = orNone(known ? policies.policyFor(client, name.namespace(), name.service()) : null);
         TrafficVersion definer = known && !name.definer().equals(name.service()) ? definer(name, client) : own;
@@ -95,7 +105,7 @@ public final class XdsResourceCache {
         return shared(
                 new Key(kind, name.written(), by, known, List.of(origin.policy(), origin.definer())),
                 origin,
-                () -> build(kind, name, by, known, new ServiceState(service, own.getPolicy()), definer.getPolicy()));
+                () -> build(kind, name, by, new ServiceState(service, own.getPolicy()), definer.getPolicy()));
     }
 
     /** Whether a name refers to a subset that the client's version of the policy does not have. */
@@ -181,19 +191,12 @@ public final class XdsResourceCache {
     }
 
     private Message build(
-            ResourceKind kind,
-            ResourceName name,
-            NodeInfo nodeInfo,
-            boolean known,
-            ServiceState serviceState,
-            TrafficPolicy definer) {
+            ResourceKind kind, ResourceName name, NodeInfo nodeInfo, ServiceState serviceState, TrafficPolicy definer) {
         return switch (kind) {
             case SECRET, FILTER, ROUTES ->
                 throw new IllegalArgumentException(kind.label() + " do not belong to one service");
             case LISTENER ->
-                name.isServer()
-                        ? InboundListenerBuilder.of(name, serviceState, nodeInfo, known)
-                        : ApiListenerBuilder.of(name);
+                name.isServer() ? InboundListenerBuilder.of(name, serviceState, nodeInfo) : ApiListenerBuilder.of(name);
             case CLUSTER -> ClusterBuilder.of(name, serviceState, nodeInfo);
             case ENDPOINTS ->
                 EndpointBuilder.of(name, serviceState, new ServiceState(null, definer), nodeInfo, addresses::find);

@@ -35,18 +35,7 @@ public final class OutboundListenerBuilder {
 
     public static Listener listener(SidecarScope scope) {
         Endpoint listen = Endpoint.parse(scope.listen());
-        HttpConnectionManager manager = HttpConnectionManager.newBuilder()
-                .setStatPrefix(SidecarScope.OUTBOUND)
-                // Only a policy's timeout applies. Envoy's default would reset any stream that is idle for five
-                // minutes.
-                .setStreamIdleTimeout(Durations.ZERO)
-                .setRequestHeadersTimeout(Durations.fromMinutes(HEADERS_TIMEOUT_MINUTES))
-                .setNormalizePath(BoolValue.of(true))
-                .setMergeSlashes(true)
-                .setStripTrailingHostDot(true)
-                .setHttpProtocolOptions(Http1ProtocolOptions.newBuilder().setAcceptHttp10(true))
-                .addUpgradeConfigs(
-                        HttpConnectionManager.UpgradeConfig.newBuilder().setUpgradeType("websocket"))
+        HttpConnectionManager manager = manager(SidecarScope.OUTBOUND)
                 .setRds(Rds.newBuilder()
                         .setConfigSource(ApiListenerBuilder.SAME_STREAM)
                         .setRouteConfigName(SidecarScope.OUTBOUND))
@@ -66,6 +55,22 @@ public final class OutboundListenerBuilder {
                                 .setName("envoy.filters.network.http_connection_manager")
                                 .setTypedConfig(Any.pack(manager))))
                 .build();
+    }
+
+    /** The HTTP options that the outbound and inbound listeners share. */
+    static HttpConnectionManager.Builder manager(String statPrefix) {
+        return HttpConnectionManager.newBuilder()
+                .setStatPrefix(statPrefix)
+                // Only a policy's timeout applies. Envoy's default would reset any stream that is idle for five
+                // minutes.
+                .setStreamIdleTimeout(Durations.ZERO)
+                .setRequestHeadersTimeout(Durations.fromMinutes(HEADERS_TIMEOUT_MINUTES))
+                .setNormalizePath(BoolValue.of(true))
+                .setMergeSlashes(true)
+                .setStripTrailingHostDot(true)
+                .setHttpProtocolOptions(Http1ProtocolOptions.newBuilder().setAcceptHttp10(true))
+                .addUpgradeConfigs(
+                        HttpConnectionManager.UpgradeConfig.newBuilder().setUpgradeType("websocket"));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.sidecar;
 
+import dev.store.api.v1.XdsClient;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
@@ -53,6 +54,9 @@ public interface ProxyResources {
     default boolean uses(ServiceKey service) {
         return false;
     }
+
+    /** Adds the service that the proxy serves, and the parts of policies that it cannot apply. */
+    default void describe(XdsClient.Builder description) {}
 
     /** The policies that the proxy has rejected. */
     default Stream<Rejection> rejections() {

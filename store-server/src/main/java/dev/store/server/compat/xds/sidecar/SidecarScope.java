@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.sidecar;
 
-import com.google.protobuf.Value;
 import dev.store.raft.Caller;
 import dev.store.server.compat.xds.bootstrap.XdsBootstrapFile;
 import dev.store.server.compat.xds.resource.NodeInfo;
@@ -37,14 +36,7 @@ public record SidecarScope(
                 caller.principal(),
                 caller.claims().roles(),
                 XdsBootstrapFile.listen(NodeInfo.metadataString(node, "listen")).toString(),
-                node
-                        .getMetadata()
-                        .getFieldsOrDefault("services", Value.getDefaultInstance())
-                        .getListValue()
-                        .getValuesList()
-                        .stream()
-                        .map(Value::getStringValue)
-                        .toList());
+                NodeInfo.metadataStrings(node, "services"));
     }
 
     /** The namespaces of the services, and the proxy's own. */

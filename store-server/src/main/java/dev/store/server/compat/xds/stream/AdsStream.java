@@ -110,6 +110,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         synchronized (ackStates) {
             XdsClient.Builder client = description.toBuilder();
             ackStates.values().forEach(ackState -> client.addKinds(ackState.describe(rejections)));
+            if (resources != null) {
+                resources.describe(client, ackStates.values());
+            }
             return client.build();
         }
     }

@@ -1,19 +1,27 @@
 package dev.store.server.compat.xds.stream;
 
+import dev.store.api.Limits;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.compat.xds.resource.ClientWarnings;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
-import dev.store.server.compat.xds.sidecar.OutboundResources;
 import dev.store.server.compat.xds.sidecar.ProxyResources;
+import dev.store.server.compat.xds.sidecar.Rejection;
+import dev.store.server.compat.xds.sidecar.SidecarResources;
 import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The resources as one xDS client sees them, given its node identity, its permissions and the canary releases that select it. */
@@ -37,8 +45,8 @@ final class ClientResources {
     }
 
     private ProxyResources proxy(Node node) {
-        return new OutboundResources(
-                SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable);
+        return SidecarResources.of(
+                node, SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable);
     }
 
     NodeInfo nodeInfo() {
@@ -90,6 +98,43 @@ final class ClientResources {
         return kind == ResourceKind.ROUTES
                 ? context.resources().routes(name, nodeInfo, client, this::isReadable)
                 : context.resources().get(kind, name, nodeInfo, client, isReadable(name));
+    }
+
+    /**
+     * Adds the service that the client serves, and the parts of policies that it cannot apply.
+     *
+     * @param ackStates the client's subscriptions
+     */
+    void describe(XdsClient.Builder description, Collection<AckState> ackStates) {
+        if (proxy != null) {
+            proxy.describe(description);
+        } else {
+            ackStates.forEach(ackState -> ackState.subscription()
+                    .items()
+                    .forEach(item -> describeGrpc(description, ackState.kind(), item.name())));
+        }
+        List<String> warnings = description.getWarningsList().stream()
+                .distinct()
+                .limit(Rejection.MAX_LISTED)
+                .toList();
+        description.clearWarnings().addAllWarnings(warnings);
+    }
+
+    private void describeGrpc(XdsClient.Builder description, ResourceKind kind, ResourceName name) {
+        TrafficPolicy policy = context.resources()
+                .outline()
+                .policy(new ServiceKey(name.namespace(), name.service()), client)
+                .getPolicy();
+        if (kind == ResourceKind.LISTENER
+                && name.isServer()
+                && description.getInboundCount() < Limits.XDS_INBOUND_PORTS) {
+            description
+                    .setServes(name.service())
+                    .addInbound(name.port())
+                    .addAllWarnings(ClientWarnings.ofServer(name.service(), policy, nodeInfo, isReadable(name)));
+        } else if (kind == ResourceKind.CLUSTER) {
+            description.addAllWarnings(ClientWarnings.ofGrpcClient(name, policy));
+        }
     }
 
     /** Whether a name refers to a subset that its policy no longer has. */

@@ -70,8 +70,10 @@ class TransportSocketBuilderTest {
     }
 
     private static boolean serverRequiresTls(int port, ServiceState serviceState, NodeInfo nodeInfo, boolean known) {
-        Listener listener =
-                InboundListenerBuilder.of(name("server:default/shop/0.0.0.0:" + port), serviceState, nodeInfo, known);
+        Listener listener = InboundListenerBuilder.of(
+                name("server:default/shop/0.0.0.0:" + port),
+                known ? serviceState : new ServiceState(null, RbacBuilder.unreadable(serviceState.policy())),
+                nodeInfo);
         assertThat(EnvoyRules.violations(Any.pack(listener)))
                 .as(listener.toString())
                 .isEmpty();

@@ -1,0 +1,216 @@
+package dev.store.server.compat.xds.sidecar;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Message;
+import com.google.protobuf.UInt32Value;
+import com.google.protobuf.util.Durations;
+import dev.store.api.traffic.RouteRules;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRules;
+import dev.store.server.compat.xds.bootstrap.SidecarPorts.Inbound;
+import dev.store.server.compat.xds.bootstrap.SidecarPorts.Tcp;
+import dev.store.server.compat.xds.resource.ApiListenerBuilder;
+import dev.store.server.compat.xds.resource.NodeInfo;
+import dev.store.server.compat.xds.resource.RbacBuilder;
+import dev.store.server.compat.xds.resource.TransportSocketBuilder;
+import dev.store.server.compat.xds.v3.ExtensionConfigSource;
+import dev.store.server.compat.xds.v3.Filter;
+import dev.store.server.compat.xds.v3.FilterChain;
+import dev.store.server.compat.xds.v3.FilterChainMatch;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
+import dev.store.server.compat.xds.v3.HttpFilter;
+import dev.store.server.compat.xds.v3.HttpRbac;
+import dev.store.server.compat.xds.v3.Listener;
+import dev.store.server.compat.xds.v3.ListenerFilter;
+import dev.store.server.compat.xds.v3.RetryPolicy;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.compat.xds.v3.RouteMatch;
+import dev.store.server.compat.xds.v3.Router;
+import dev.store.server.compat.xds.v3.TcpProxy;
+import dev.store.server.compat.xds.v3.TlsInspector;
+import dev.store.server.compat.xds.v3.TrafficDirection;
+import dev.store.server.compat.xds.v3.TransportSocket;
+import dev.store.server.core.traffic.HostPatterns;
+import dev.store.server.settings.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Builds the listeners of a sidecar's inbound and TCP ports. */
+final class SidecarListeners {
+    /**
+     * The name of the HTTP authorization filter. It is configured separately from the listener (ECDS), so that new rules apply to the
+     * next request on every connection. A changed listener would keep the old rules on its open connections.
+     */
+    static final String AUTHORIZATION = RbacBuilder.HTTP_FILTER;
+
+    private static final String INBOUND = "inbound";
+
+    /** How long a TCP listener waits for a TLS handshake. In protocols such as MySQL's, the server speaks first. */
+    private static final long DETECTION_MS = 1_000;
+
+    private static final int CONNECT_ATTEMPTS = 10;
+
+    /** CGI, WSGI and similar interfaces give these spellings the same name as {@code x-forwarded-client-cert}. */
+    private static final List<String> IDENTITY_LOOKALIKES = List.of(
+            "x_forwarded_client_cert",
+            "x_forwarded_client-cert",
+            "x_forwarded-client_cert",
+            "x_forwarded-client-cert",
+            "x-forwarded_client_cert",
+            "x-forwarded_client-cert",
+            "x-forwarded-client_cert");
+
+    private SidecarListeners() {}
+
+    static String name(Inbound port) {
+        return INBOUND + "+" + port.listen();
+    }
+
+    static String name(Tcp port) {
+        return "tcp+" + port.listen();
+    }
+
+    /** The name of the cluster that leads to the application. */
+    static String cluster(Inbound port) {
+        return ProxyResources.STATIC_CLUSTER + "app+" + port.listen();
+    }
+
+    /** The listener in front of an HTTP application. It does not depend on the policy's TLS mode or rules. */
+    static Listener inboundHttp(Inbound port, TrafficPolicy policy, NodeInfo nodeInfo) {
+        ExtensionConfigSource rules = ExtensionConfigSource.newBuilder()
+                .setConfigSource(ApiListenerBuilder.SAME_STREAM)
+                .addTypeUrls(Any.pack(HttpRbac.RBAC.getDefaultInstance()).getTypeUrl())
+                .build();
+        HttpConnectionManager manager = OutboundListenerBuilder.manager(INBOUND)
+                .setStreamIdleTimeout(Durations.fromMillis(longestIdleTimeoutMs(policy)))
+                .setForwardClientCertDetails(HttpConnectionManager.ForwardClientCertDetails.SANITIZE_SET)
+                .setSetCurrentClientCertDetails(HttpConnectionManager.SetCurrentClientCertDetails.newBuilder()
+                        .setDns(true)
+                        .setUri(true))
+                .setRouteConfig(toApplication(port))
+                // Until it has its configuration, this filter fails every request.
+                .addHttpFilters(HttpFilter.newBuilder().setName(AUTHORIZATION).setConfigDiscovery(rules))
+                .addHttpFilters(ApiListenerBuilder.filter("envoy.filters.http.router", Router.getDefaultInstance()))
+                .build();
+        List<Filter> filters = List.of(filter("envoy.filters.network.http_connection_manager", manager));
+        return withTlsAndPlaintext(
+                        listener(name(port), port.listen(), TrafficDirection.INBOUND),
+                        filters,
+                        TransportSocketBuilder.inbound(nodeInfo, true))
+                .build();
+    }
+
+    /** The callers' proxies apply the timeout of each route, so the sidecar must allow the longest one; 0 if any has none. */
+    private static long longestIdleTimeoutMs(TrafficPolicy policy) {
+        LongSummaryStatistics timeouts = Stream.concat(
+                        Stream.of(policy.getRules()),
+                        policy.getRoutesList().stream().map(route -> RouteRules.of(policy, route)))
+                .mapToLong(TrafficRules::getIdleTimeoutMs)
+                .summaryStatistics();
+        return timeouts.getMin() == 0 ? 0 : timeouts.getMax();
+    }
+
+    private static RouteConfiguration toApplication(Inbound port) {
+        RouteConfiguration.Builder routes = RouteConfiguration.newBuilder().setName(INBOUND);
+        routes.addVirtualHostsBuilder()
+                .setName(INBOUND)
+                .addDomains(HostPatterns.ANY)
+                .addRoutesBuilder()
+                .setName(INBOUND)
+                .setMatch(RouteMatch.newBuilder().setPrefix("/"))
+                .addAllRequestHeadersToRemove(IDENTITY_LOOKALIKES)
+                .getRouteBuilder()
+                .setCluster(cluster(port))
+                .setTimeout(Durations.ZERO)
+                // The application may have closed an idle connection just now.
+                .setRetryPolicy(RetryPolicy.newBuilder().setRetryOn("reset-before-request"));
+        return routes.build();
+    }
+
+    /** The listener in front of a TCP application. */
+    static Listener inboundTcp(Inbound port, TrafficPolicy policy, NodeInfo nodeInfo) {
+        List<Filter> filters = new ArrayList<>();
+        if (policy.hasAuthorization()) {
+            filters.add(filter("envoy.filters.network.rbac", RbacBuilder.tcp(policy)));
+        }
+        filters.add(tcpProxy(TcpProxy.newBuilder().setCluster(cluster(port)), policy.getRules()));
+        Listener.Builder listener = listener(name(port), port.listen(), TrafficDirection.INBOUND);
+        TransportSocket tls = TransportSocketBuilder.inbound(nodeInfo, false);
+        Listener.Builder complete =
+                switch (policy.getTls().getMode()) {
+                    case ENCRYPTION_MUTUAL ->
+                        listener.addFilterChains(
+                                FilterChain.newBuilder().addAllFilters(filters).setTransportSocket(tls));
+                    case ENCRYPTION_PERMISSIVE ->
+                        withTlsAndPlaintext(listener, filters, tls)
+                                .setListenerFiltersTimeout(Durations.fromMillis(DETECTION_MS))
+                                .setContinueOnListenerFiltersTimeout(true);
+                    case ENCRYPTION_UNSPECIFIED, UNRECOGNIZED ->
+                        listener.addFilterChains(FilterChain.newBuilder().addAllFilters(filters));
+                };
+        return complete.build();
+    }
+
+    /**
+     * The listener of a local port that leads to a TCP service.
+     *
+     * @param clusters the weights of the clusters, by name
+     */
+    static Listener outboundTcp(Tcp port, Map<String, Integer> clusters, TrafficRules rules) {
+        TcpProxy.Builder proxy = TcpProxy.newBuilder().setMaxConnectAttempts(UInt32Value.of(CONNECT_ATTEMPTS));
+        clusters.forEach((name, weight) -> proxy.getWeightedClustersBuilder()
+                .addClustersBuilder()
+                .setName(name)
+                .setWeight(weight));
+        return listener(name(port), port.listen(), TrafficDirection.OUTBOUND)
+                .addFilterChains(FilterChain.newBuilder().addFilters(tcpProxy(proxy, rules)))
+                .build();
+    }
+
+    private static Filter tcpProxy(TcpProxy.Builder proxy, TrafficRules rules) {
+        if (rules.hasIdleTimeoutMs()) {
+            proxy.setIdleTimeout(Durations.fromMillis(rules.getIdleTimeoutMs()));
+        }
+        return filter(
+                "envoy.filters.network.tcp_proxy", proxy.setStatPrefix("tcp").build());
+    }
+
+    private static Listener.Builder withTlsAndPlaintext(
+            Listener.Builder listener, List<Filter> filters, TransportSocket tls) {
+        return listener.addListenerFilters(ListenerFilter.newBuilder()
+                        .setName("envoy.filters.listener.tls_inspector")
+                        .setTypedConfig(Any.pack(TlsInspector.getDefaultInstance())))
+                .addFilterChains(FilterChain.newBuilder()
+                        .setName("tls")
+                        .setFilterChainMatch(FilterChainMatch.newBuilder().setTransportProtocol("tls"))
+                        .setTransportSocket(tls)
+                        .addAllFilters(filters))
+                .addFilterChains(FilterChain.newBuilder().setName("plaintext").addAllFilters(filters));
+    }
+
+    private static Listener.Builder listener(String name, Endpoint address, TrafficDirection direction) {
+        Listener.Builder listener =
+                exclusive(Listener.newBuilder()).setName(name).setTrafficDirection(direction);
+        listener.getAddressBuilder()
+                .getSocketAddressBuilder()
+                .setAddress(address.host())
+                .setPortValue(address.port());
+        return listener;
+    }
+
+    /** By default two proxies on one machine can share a port, and each would get some of the connections of the other's application. */
+    static Listener.Builder exclusive(Listener.Builder listener) {
+        return listener.setEnableReusePort(BoolValue.of(false));
+    }
+
+    private static Filter filter(String name, Message config) {
+        return Filter.newBuilder()
+                .setName(name)
+                .setTypedConfig(Any.pack(config))
+                .build();
+    }
+}
