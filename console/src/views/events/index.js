@@ -1,10 +1,150 @@
+import { html, nothing } from "lit";
+import { call, online } from "../../core/api.js";
+import { count } from "../../core/format.js";
+import { Query } from "../../core/query.js";
+import { hrefWith, navigate } from "../../core/router.js";
 import { View } from "../../core/view.js";
-import { pageHeader } from "../../ui/parts.js";
+import { icon } from "../../ui/icons.js";
+import { badge, empty, loaded, notice, pageHeader, searchField, segmented } from "../../ui/parts.js";
+import { EventFeed, readableKinds } from "./feed.js";
+import { eventList, noEvents } from "./list.js";
 
-/** The Events view. */
+const PAGE_SIZE = 100;
+
+/** @typedef {{events: Api<"ChangeEvent">[], older: string, truncated?: boolean}} Page */
+
+/** The Events view: the latest changes as they happen, or with the parameter `before` a page of older ones. */
 export default class EventsView extends View {
+    #feed = new EventFeed(this, () => (this.params.before ? undefined : this.#selection()), PAGE_SIZE);
+
+    #history = new Query(
+        this,
+        () =>
+            this.params.before && this.#selection()
+                ? { ...this.#selection(), before_revision: this.params.before }
+                : undefined,
+        async (request, signal) => {
+            const page = await call("events/list", { ...request, limit: PAGE_SIZE }, { signal });
+            return { events: page.events, older: page.next_before_revision, truncated: page.truncated };
+        },
+    );
+
+    /**
+     * What was on the screen when the user paused. The stream stays open, to count what has happened since.
+     * @type {{page: Page, received: number, params: string} | undefined}
+     */
+    #paused;
+
+    constructor() {
+        super();
+        this.observe(online);
+    }
+
+    #kinds() {
+        return readableKinds(this.params.all ? undefined : this.namespace);
+    }
+
+    #chosenKind() {
+        return this.#kinds().find((kind) => kind.param === this.params.kind);
+    }
+
+    /** @returns {import("./feed.js").Selection | undefined} */
+    #selection() {
+        const chosen = this.#chosenKind();
+        const kinds = (chosen ? [chosen] : this.#kinds()).map((kind) => kind.kind);
+        if (kinds.length === 0) return undefined;
+        const all = Boolean(this.params.all);
+        // Access control is cluster-wide, and its events are in the default namespace.
+        const namespace = all || chosen?.param === "access" ? "" : this.namespace;
+        return { namespace, filter: { kinds, name_contains: this.params.q ?? "", all_namespaces: all } };
+    }
+
+    #togglePause = () => {
+        const page = this.#feed.value;
+        const params = JSON.stringify(this.params);
+        this.#paused = this.#paused || !page ? undefined : { page, received: this.#feed.received, params };
+        this.requestUpdate();
+    };
+
     render() {
-        return pageHeader({ title: "Events" });
+        if (this.#paused?.params !== JSON.stringify(this.params)) this.#paused = undefined;
+        const live = this.#paused ? { value: this.#paused.page, error: undefined } : this.#feed;
+        const denied = empty({
+            icon: "shield",
+            title: "You may not read anything in this namespace",
+            text: "Choose another namespace, or ask an administrator for a role.",
+        });
+        return html`${pageHeader({
+                title: "Events",
+                badges: this.#state(),
+                description: "What changed, when, and who changed it.",
+                actions: this.#action(),
+            })}
+            ${this.#filters()}
+            <div class="card">
+                ${this.#selection() ? loaded(this.params.before ? this.#history : live, (page) => this.#page(page)) : denied}
+            </div>`;
+    }
+
+    #state() {
+        if (this.params.before) return badge("neutral", `Before revision ${this.params.before}`);
+        if (!this.#paused) return this.#feed.value && !this.#feed.error && online.value ? badge("ok", "Live") : nothing;
+        const missed = this.#feed.received - this.#paused.received;
+        return badge("warning", missed ? `Paused · ${count(missed, "new event")}` : "Paused");
+    }
+
+    #action() {
+        if (this.params.before) {
+            return html`<a class="button" href=${hrefWith({ before: undefined })}>${icon("play")} Back to live</a>`;
+        }
+        return html`<button @click=${this.#togglePause}>
+            ${this.#paused ? html`${icon("play")} Resume` : html`${icon("pause")} Pause`}
+        </button>`;
+    }
+
+    #filters() {
+        const options = { "": "All", ...Object.fromEntries(this.#kinds().map((kind) => [kind.param, kind.label])) };
+        const select = (/** @type {string} */ kind) => navigate(hrefWith({ kind, before: undefined }));
+        const toggleAll = () => navigate(hrefWith({ all: this.params.all ? undefined : 1, before: undefined }));
+        return html`<div class="row event-filters">
+            ${searchField("Filter by name", "q", { before: undefined })}
+            ${segmented("Kind of event", options, this.#chosenKind()?.param ?? "", select)}
+            <label class="check">
+                <input type="checkbox" .checked=${Boolean(this.params.all)} @change=${toggleAll} /> All namespaces
+            </label>
+        </div>`;
+    }
+
+    /** @param {Page} page */
+    #page({ events, older, truncated }) {
+        const list = eventList("Events", events, { namespaces: Boolean(this.params.all), exact: true });
+        const cut = notice("info", `Revision ${events.at(-1)?.revision} has more events than fit on a page.`);
+        const footer = html`<div class="pager">
+            <span class="muted"
+                >${events.length ? count(events.length, "event") : "Older revisions were not searched yet."}</span
+            >
+            <a class="button small" href=${hrefWith({ before: older })}>Older events</a>
+        </div>`;
+        return html`${events.length ? list : this.#empty()} ${truncated ? cut : nothing}
+        ${older === "0" ? nothing : footer}`;
+    }
+
+    #empty() {
+        if (this.params.before) {
+            return empty({
+                icon: "clock",
+                title: "No older events",
+                text: "Events are kept until the history is compacted.",
+            });
+        }
+        if (this.params.q || this.#chosenKind()) {
+            return empty({
+                icon: "search",
+                title: "No recent event matches",
+                text: "A matching change appears here as it happens.",
+            });
+        }
+        return noEvents(this);
     }
 }
 

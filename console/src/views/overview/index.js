@@ -1,10 +1,80 @@
+import { html, nothing } from "lit";
+import { ApiError } from "../../core/api.js";
+import { loadStyles } from "../../core/element.js";
+import { number } from "../../core/format.js";
+import { href } from "../../core/router.js";
+import { can } from "../../core/session.js";
 import { View } from "../../core/view.js";
-import { pageHeader } from "../../ui/parts.js";
+import { empty, loaded, pageHeader } from "../../ui/parts.js";
+import { EventFeed, readableKinds } from "../events/feed.js";
+import { eventList, noEvents } from "../events/list.js";
+import { ClusterStatus } from "./cluster-status.js";
+import { Counts } from "./counts.js";
+import { members } from "./members.js";
+import { requestCharts } from "./requests.js";
+import { unknownVerdict, verdict } from "./verdict.js";
 
-/** The Overview view. */
+await loadStyles(import.meta.resolve("./overview.css"));
+
+const RECENT_CHANGES = 8;
+
+/** The Overview view: the health of the cluster, and the contents and latest changes of the namespace. */
 export default class OverviewView extends View {
+    #cluster = new ClusterStatus(this);
+    #counts = new Counts(this);
+    #changes = new EventFeed(
+        this,
+        () => this.#selection(),
+        RECENT_CHANGES,
+        (events) => this.#counts.changed(events),
+    );
+
+    #selection() {
+        const kinds = readableKinds(this.namespace).map((kind) => kind.kind);
+        return kinds.length ? { namespace: this.namespace, filter: { kinds } } : undefined;
+    }
+
     render() {
-        return pageHeader({ title: "Overview" });
+        const { query } = this.#cluster;
+        const cluster = query.value;
+        const description = html`The cluster, and the namespace <strong>${this.namespace}</strong>.`;
+        return html`${pageHeader({ title: "Overview", description })} ${this.#verdict()} ${this.#counts.render()}
+        ${cluster && can("read", "cluster") ? requestCharts(cluster, this.#cluster.samples) : nothing}
+        ${cluster ? this.#members(cluster) : nothing} ${this.#selection() ? this.#recentChanges() : nothing}`;
+    }
+
+    #verdict() {
+        const { query } = this.#cluster;
+        if (query.error instanceof ApiError && query.error.temporary) return unknownVerdict();
+        if (query.error instanceof ApiError && query.error.code === "PERMISSION_DENIED") {
+            const text = "Ask an administrator for a role, such as reader.";
+            return html`<div class="card">
+                ${empty({ icon: "shield", title: "You have no permissions yet", text })}
+            </div>`;
+        }
+        return loaded(query, (cluster) => verdict(cluster.members, this.#cluster.recent()));
+    }
+
+    /** @param {Api<"ClusterStatusResponse">} cluster */
+    #members(cluster) {
+        const { revision = 0, raft_term: term = 0 } = cluster.header ?? {};
+        return html`<section class="card members" aria-label="Members">
+            <div class="card-header">
+                <h2>Members</h2>
+                <small>Revision ${number(revision)} · term ${number(term)}</small>
+            </div>
+            ${members(cluster, () => this.#cluster.query.refresh())}
+        </section>`;
+    }
+
+    #recentChanges() {
+        return html`<section class="card" aria-label="Recent changes">
+            <div class="card-header">
+                <h2>Recent changes</h2>
+                <a class="button small" href=${href("events")}>All events</a>
+            </div>
+            ${loaded(this.#changes, ({ events }) => (events.length ? eventList("Recent changes", events) : noEvents(this)))}
+        </section>`;
     }
 }
 
