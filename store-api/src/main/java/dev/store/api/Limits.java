@@ -299,6 +299,45 @@ public final class Limits {
     /** Most watches of traffic policies that one member serves. */
     public static final int TRAFFIC_WATCHES = 50_000;
 
+    /** Most bytes of a gateway, encoded. */
+    public static final int GATEWAY_BYTES = 256 * 1024;
+
+    /** Most listeners of a gateway. */
+    public static final int GATEWAY_LISTENERS = 16;
+
+    /** Most hosts of a gateway. */
+    public static final int GATEWAY_HOSTS = 64;
+
+    /** Most names of one host of a gateway. */
+    public static final int GATEWAY_HOST_NAMES = 64;
+
+    /** Most routes of a gateway, in all its hosts. */
+    public static final int GATEWAY_ROUTES = 1_024;
+
+    /** Most JWT issuers of a gateway. */
+    public static final int GATEWAY_ISSUERS = 16;
+
+    /** Most audiences or claim headers of an issuer, and most items of a CORS list. */
+    public static final int GATEWAY_LIST_ITEMS = 64;
+
+    /** Most rate limits of a gateway, of a host or of a route. */
+    public static final int GATEWAY_RATE_LIMITS = 4;
+
+    /** Most header values or client addresses for which a proxy keeps the buckets of one rate limit. */
+    public static final int GATEWAY_RATE_LIMIT_KEYS = 10_000;
+
+    /** Most trusted proxies in front of a gateway. */
+    public static final int GATEWAY_TRUSTED_HOPS = 16;
+
+    /** Most bytes in the body of a fixed response. */
+    public static final int GATEWAY_RESPONSE_BYTES = 4_096;
+
+    /** Highest limit on the size of a request that a gateway can set, in bytes. */
+    public static final int GATEWAY_REQUEST_BYTES = 1024 * 1024 * 1024;
+
+    /** Most bytes of the routes of a gateway, merged with the policies of its targets. Each route has an equal share. */
+    public static final int GATEWAY_MERGED_BYTES = 32 * 1024 * 1024;
+
     /** Most bytes of keys and values in one page of an etcd range that has a limit and is in key order. */
     public static final int ETCD_RANGE_BYTES = 64 * 1024 * 1024;
 

@@ -168,6 +168,13 @@ final class XdsBootstrap extends CallCommand {
                     "For gRPC: omit the entry that lists all members as one ipv4: target, for old Go and Java clients.")
     boolean separateMembers;
 
+    @Option(
+            names = "--gateway",
+            paramLabel = "NAME",
+            order = 20,
+            description = "For Envoy: run this gateway (see `store gateway`) instead of a sidecar.")
+    String gateway = "";
+
     XdsBootstrap(Context context) {
         super(context);
     }
@@ -191,6 +198,7 @@ final class XdsBootstrap extends CallCommand {
                 .addAllApps(apps)
                 .addAllInbound(inbound)
                 .addAllTcp(tcp)
+                .setGateway(gateway)
                 .setAppCertFile(ConnectionConfig.absolute(certificate))
                 .setAppKeyFile(ConnectionConfig.absolute(key))
                 .setAppCaFile(ConnectionConfig.absolute(appCaFile))

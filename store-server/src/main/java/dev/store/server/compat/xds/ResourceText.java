@@ -6,14 +6,18 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
+import dev.store.server.compat.xds.v3.Buffer;
 import dev.store.server.compat.xds.v3.ClientSideWeightedRoundRobin;
 import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
+import dev.store.server.compat.xds.v3.Cors;
 import dev.store.server.compat.xds.v3.DownstreamTlsContext;
 import dev.store.server.compat.xds.v3.HTTPFault;
+import dev.store.server.compat.xds.v3.HeaderMutation;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.HttpRbac;
+import dev.store.server.compat.xds.v3.JwtAuthentication;
 import dev.store.server.compat.xds.v3.LeastRequest;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.LocalRateLimit;
@@ -54,6 +58,10 @@ public final class ResourceText {
                             LocalRateLimit.getDescriptor(),
                             UpstreamTlsContext.getDescriptor(),
                             DownstreamTlsContext.getDescriptor(),
+                            JwtAuthentication.getDescriptor(),
+                            Cors.getDescriptor(),
+                            Buffer.getDescriptor(),
+                            HeaderMutation.getDescriptor(),
                             RoundRobin.getDescriptor(),
                             LeastRequest.getDescriptor(),
                             Random.getDescriptor(),

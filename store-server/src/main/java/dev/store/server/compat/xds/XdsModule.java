@@ -17,6 +17,8 @@ import dev.store.server.compat.xds.stream.RecordFreshness;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
 import dev.store.server.compat.xds.stream.XdsContext;
 import dev.store.server.core.concurrent.HostResolver;
+import dev.store.server.core.gateway.GatewayCertificates;
+import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
@@ -39,6 +41,8 @@ public final class XdsModule implements ServerModule {
 
     private final ServiceDirectory services;
     private final TrafficPolicies policies;
+    private final GatewayView gateways;
+    private final GatewayCertificates gatewayCertificates;
     private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
     private final NackMetrics nacks = new NackMetrics();
     private final ServiceOutline outline;
@@ -51,7 +55,14 @@ public final class XdsModule implements ServerModule {
      *
      * @param executor runs the pumps of the clients' streams
      */
-    public XdsModule(ServiceDirectory services, TrafficPolicies policies, Executor executor) {
+    public XdsModule(
+            ServiceDirectory services,
+            TrafficPolicies policies,
+            GatewayView gateways,
+            GatewayCertificates gatewayCertificates,
+            Executor executor) {
+        this.gateways = gateways;
+        this.gatewayCertificates = gatewayCertificates;
         this.services = services;
         this.policies = policies;
         outline = new ServiceOutline(services, policies);
@@ -63,6 +74,7 @@ public final class XdsModule implements ServerModule {
     public void open(ServerContext serverContext, Ports ports) {
         services.addListener(registry);
         policies.listen(registry);
+        gateways.listen(namespace -> registry.changed(new ResourceName.ServiceKey(namespace, "")));
         HostAddresses addresses = new HostAddresses(names, registry::changed);
         serverContext
                 .threads()
@@ -73,11 +85,13 @@ public final class XdsModule implements ServerModule {
         if (proxyCertificates != null) {
             proxyCertificates.onChange(() -> registry.changed(ResourceName.SECRETS));
             certificates = proxyCertificates;
+            gatewayCertificates.use(proxyCertificates);
         }
         XdsContext context = new XdsContext(
                 serverContext.settings().node().name(),
                 new XdsResourceCache(services, policies, addresses, outline),
                 registry,
+                gateways,
                 new ProxySecrets(proxyCertificates, serverContext.authorizer()),
                 nacks,
                 new RecordFreshness(serverContext.records()),

@@ -3,6 +3,7 @@ package dev.store.server.core.records;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
+import dev.store.raft.access.RequiredPermission;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,6 +37,13 @@ public interface ContentRule {
     default Optional<String> newFeature(Draft draft) {
         return Optional.empty();
     }
+
+    /**
+     * Demands the permissions that the caller needs for a content, besides that of writing its entry.
+     *
+     * @param require fails unless the caller has the permission
+     */
+    default void authorize(String namespace, Draft draft, Consumer<RequiredPermission> require) {}
 
     /**
      * Checks the contents of one publication against each other and against the other entries of the group.

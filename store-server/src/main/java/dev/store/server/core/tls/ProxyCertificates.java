@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The certificates and keys that this node distributes to proxies. They are in one directory, as {@code store cert}
- * writes them: {@code NAME.pem} with {@code NAME-key.pem}, and {@code ca.pem} with the CAs. The directory is polled
+ * writes them: {@code NAME.pem} with {@code NAME-key.pem}, and {@code ca.pem} with the CAs. A subdirectory
+ * holds further certificates of the user that it is named after, which a gateway presents to its clients. The directory is polled
  * while the node runs. If a file is unusable, its previous version stays in use.
  */
 public final class ProxyCertificates implements AutoCloseable {
@@ -56,6 +57,11 @@ public final class ProxyCertificates implements AutoCloseable {
         /** The certificate and any intermediate certificates, as PEM. */
         public ByteString certificate() {
             return ByteString.copyFrom(certificate.bytes());
+        }
+
+        /** The certificate itself, without the intermediate ones. */
+        public X509Certificate leaf() {
+            return certificate.certificates().get(0);
         }
 
         /** The private key, as PEM. Only the certificate's subject may receive it. */
@@ -114,7 +120,12 @@ public final class ProxyCertificates implements AutoCloseable {
 
     /** The certificate with this name; null if there is none. */
     public @Nullable Pair of(String name) {
-        return state.pairs.get(name);
+        return name.contains("/") ? null : state.pairs.get(name);
+    }
+
+    /** A certificate in the subdirectory of a user; null if there is none. */
+    public @Nullable Pair ofGateway(String user, String name) {
+        return state.pairs.get(user + "/" + name);
     }
 
     /** The CA bundle, as PEM; empty if there is no such file. */
@@ -154,13 +165,13 @@ public final class ProxyCertificates implements AutoCloseable {
         Map<String, Pair> pairs = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         CredentialFile authorities = state.authorities;
-        for (String name : names()) {
+        for (String name : names(problems)) {
             try {
                 CredentialFile certificate = CredentialFile.read(SETTING, directory.resolve(name + CERTIFICATE));
                 if (name.equals(CA)) {
                     var unused = certificate.certificates();
                     authorities = certificate;
-                } else {
+                } else if (!name.endsWith("/" + CA)) {
                     pairs.put(name, pair(name, certificate));
                 }
             } catch (TlsException e) {
@@ -198,24 +209,42 @@ public final class ProxyCertificates implements AutoCloseable {
     /**
      * Lists the names of all certificates. Paths come only from this listing, never from a name that a client sends.
      */
-    private List<String> names() {
+    private List<String> names(List<String> problems) {
         List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + CERTIFICATE)) {
-            for (Path file : files) {
-                String name = String.valueOf(file.getFileName());
-                if (!name.endsWith(KEY)) {
-                    names.add(name.substring(0, name.length() - CERTIFICATE.length()));
-                }
+        for (String entry : list(directory)) {
+            // Kubernetes keeps the versions of a mounted secret in subdirectories whose names start with dots.
+            if (entry.startsWith(".") || !Files.isDirectory(directory.resolve(entry))) {
+                addIfCertificate(entry, names);
+                continue;
             }
-        } catch (IOException e) {
-            throw new TlsException(SETTING + ": " + directory + ": cannot be read: " + FileAccess.readFailure(e)
-                    + " (expected: a directory with certificates)");
+            try {
+                list(directory.resolve(entry)).forEach(file -> addIfCertificate(entry + "/" + file, names));
+            } catch (TlsException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
         }
         if (names.size() > MAX_CERTIFICATES) {
             throw new TlsException(SETTING + ": " + directory + ": contains " + names.size()
                     + " certificates (expected: at most " + MAX_CERTIFICATES + ")");
         }
         return names;
+    }
+
+    private static void addIfCertificate(String file, List<String> names) {
+        if (file.endsWith(CERTIFICATE) && !file.endsWith(KEY)) {
+            names.add(file.substring(0, file.length() - CERTIFICATE.length()));
+        }
+    }
+
+    private static List<String> list(Path parent) {
+        List<String> entries = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(parent)) {
+            files.forEach(file -> entries.add(String.valueOf(file.getFileName())));
+        } catch (IOException e) {
+            throw new TlsException(SETTING + ": " + parent + ": cannot be read: " + FileAccess.readFailure(e)
+                    + " (expected: a directory with certificates)");
+        }
+        return entries;
     }
 
     @Override

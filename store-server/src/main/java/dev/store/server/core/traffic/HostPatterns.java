@@ -1,6 +1,7 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.v1.TrafficMatch;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +11,11 @@ import java.util.Set;
 public final class HostPatterns {
     /** The pattern for any host. */
     public static final String ANY = "*";
+
+    /** The order in which a proxy tries patterns: exact names, and then the longest wildcard. */
+    public static final Comparator<String> NARROWEST_FIRST = Comparator.comparing((String host) -> host.startsWith(ANY))
+            .thenComparing(String::length, Comparator.reverseOrder())
+            .thenComparing(Comparator.naturalOrder());
 
     private HostPatterns() {}
 

@@ -8,6 +8,10 @@ import dev.store.server.compat.spring.SpringModule;
 import dev.store.server.compat.xds.XdsModule;
 import dev.store.server.console.ConsoleModule;
 import dev.store.server.core.concurrent.NodeThreads;
+import dev.store.server.core.gateway.GatewayCertificates;
+import dev.store.server.core.gateway.GatewayParser;
+import dev.store.server.core.gateway.GatewayPublication;
+import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyPublication;
@@ -21,6 +25,7 @@ import dev.store.server.service.kv.KvModule;
 import dev.store.server.service.locks.LockModule;
 import dev.store.server.service.maintenance.MaintenanceModule;
 import dev.store.server.service.quota.QuotaModule;
+import dev.store.server.service.traffic.GatewayModule;
 import dev.store.server.service.traffic.TrafficModule;
 import java.util.List;
 
@@ -32,12 +37,18 @@ public final class BuiltInModules {
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
         DiscoveryModule services = new DiscoveryModule(threads.watches());
+        GatewayParser gateway = new GatewayParser(ConfigModule.trees());
+        GatewayView gateways = new GatewayView(gateway);
+        GatewayCertificates certificates = new GatewayCertificates();
         return List.of(
                 new KvModule(),
                 new MaintenanceModule(),
                 services,
-                new ConfigModule(List.of(new PolicyPublication(traffic, policies, services.known()))),
+                new ConfigModule(List.of(
+                        new PolicyPublication(traffic, policies, services.known()),
+                        new GatewayPublication(gateway, gateways, certificates, policies, services.known()))),
                 new TrafficModule(traffic, policies, services.known(), threads.watches()),
+                new GatewayModule(gateway, gateways, policies, services.known()),
                 new LockModule(),
                 new AccessModule(),
                 new AuditModule(),
@@ -49,6 +60,6 @@ public final class BuiltInModules {
                 new SpringModule(),
                 new EurekaModule(services.known()),
                 new DnsModule(services.known()),
-                new XdsModule(services.known(), policies, threads.watches()));
+                new XdsModule(services.known(), policies, gateways, certificates, threads.watches()));
     }
 }

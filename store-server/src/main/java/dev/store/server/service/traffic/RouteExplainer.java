@@ -56,7 +56,7 @@ final class RouteExplainer {
     }
 
     /** The call that an explain request describes. */
-    private record ExplainedCall(TrafficExplainRequest request) implements TrafficCall {
+    record ExplainedCall(TrafficExplainRequest request) implements TrafficCall {
         @Override
         public String path() {
             return request.getPath();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.server.compat.xds.resource.HostAddresses;
+import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.TransportSocketBuilder;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
@@ -41,6 +42,9 @@ final class EnvoyBootstrap {
             request.getServicesList().forEach(metadata.putArray("services")::add);
         }
         SidecarPorts.write(request, metadata);
+        if (!request.getGateway().isEmpty()) {
+            metadata.put(NodeInfo.GATEWAY, request.getGateway()).remove("listen");
+        }
         file.set("node", node);
         ObjectNode dynamic = file.putObject("dynamic_resources");
         ObjectNode stream =

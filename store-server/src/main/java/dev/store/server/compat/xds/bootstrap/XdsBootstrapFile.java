@@ -8,6 +8,7 @@ import com.google.protobuf.util.Durations;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.text.PrintableText;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
@@ -62,6 +63,7 @@ public final class XdsBootstrapFile {
             throw invalid("services", request.getServicesCount() + "", "at most " + MAX_SERVICES);
         }
         validateApplicationOptions();
+        validateGateway();
         var unused = CanaryCandidate.ofTrafficCaller(
                 ConfigInstance.newBuilder()
                         .setId(request.getNode())
@@ -106,6 +108,22 @@ public final class XdsBootstrapFile {
             if (ResourceName.parse(listening, namespace) == null) {
                 throw invalid("serves", "\"" + request.getServes() + "\"", "the name of a service");
             }
+        }
+    }
+
+    private void validateGateway() {
+        String gateway = request.getGateway();
+        if (gateway.length() > Limits.DISCOVERY_NAME_CHARACTERS || gateway.contains("/")) {
+            throw invalid("gateway", PrintableText.of(gateway), "the name of a gateway");
+        }
+        boolean isSidecar = !request.getListen().isEmpty()
+                || request.getServicesCount() > 0
+                || !request.getServes().isEmpty();
+        if (!gateway.isEmpty() && (isSidecar || request.getType() != XdsClientType.XDS_CLIENT_TYPE_ENVOY)) {
+            throw invalid(
+                    "gateway",
+                    PrintableText.of(gateway),
+                    "only for Envoy, and without the options of a sidecar; the gateway defines its listeners and services");
         }
     }
 

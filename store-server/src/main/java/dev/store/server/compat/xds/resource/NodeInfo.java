@@ -26,6 +26,9 @@ public record NodeInfo(
     /** The node metadata field with the labels by which canary releases select clients. */
     public static final String LABELS = "labels";
 
+    /** The node metadata field with the name of the gateway that a proxy runs. */
+    public static final String GATEWAY = "gateway";
+
     private static final String GRPC = "gRPC";
 
     /** With outlier detection, grpc-java 1.85.1 never completes a call that finishes after its instance was removed. */
@@ -67,6 +70,7 @@ public record NodeInfo(
         return XdsClient.newBuilder()
                 .setNode(truncated(node.getId()))
                 .setNamespace(namespace)
+                .setGateway(truncated(metadataString(node, GATEWAY)))
                 .setZone(truncated(node.getLocality().getZone()))
                 .setRegion(truncated(node.getLocality().getRegion()))
                 .setSoftware(truncated((node.getUserAgentName() + " " + version).strip()))

@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves certificates to proxies (SDS) from this member's files. A proxy gets the certificate that is named after its
- * authenticated user.
+ * authenticated user, and for a gateway those in the subdirectory of that user.
  *
  * <p>No request names a file, and the member requires encrypted connections whenever proxy certificates are configured.
  * No key is served unless access control is enforced, because any caller could otherwise create a token for any user.
  */
 public final class ProxySecrets {
+    /** Starts the secret names of the certificates that a gateway presents to its clients. */
+    public static final String GATEWAY_PREFIX = "gateway//";
+
     /** The secret name of a proxy's own certificate. */
     static final String CERTIFICATE = "certificate";
 
@@ -40,25 +43,28 @@ public final class ProxySecrets {
 
     /** Whether there is a certificate for the caller. */
     public boolean has(Caller caller) {
-        return pair(caller) != null;
+        return pair(CERTIFICATE, caller) != null;
     }
 
-    private ProxyCertificates.@Nullable Pair pair(Caller caller) {
-        return files == null
-                        || caller.principal().isEmpty()
-                        || authorizer.table().mode() != AccessMode.ACCESS_MODE_ENFORCE
-                ? null
+    private ProxyCertificates.@Nullable Pair pair(String secret, Caller caller) {
+        if (files == null
+                || caller.principal().isEmpty()
+                || authorizer.table().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
+            return null;
+        }
+        return secret.startsWith(GATEWAY_PREFIX)
+                ? files.ofGateway(caller.principal(), secret.substring(GATEWAY_PREFIX.length()))
                 : files.of(caller.principal());
     }
 
     /** The named secret for the caller; null if there is none. */
     public @Nullable VersionedResource get(String name, Caller caller) {
-        ProxyCertificates.Pair pair = pair(caller);
+        ProxyCertificates.Pair pair = pair(name, caller);
         if (files == null || pair == null) {
             return null;
         }
         Secret.Builder secret = Secret.newBuilder().setName(name);
-        switch (name) {
+        switch (name.startsWith(GATEWAY_PREFIX) ? CERTIFICATE : name) {
             case CERTIFICATE ->
                 secret.setTlsCertificate(TlsCertificate.newBuilder()
                         .setCertificateChain(inline(pair.certificate()))

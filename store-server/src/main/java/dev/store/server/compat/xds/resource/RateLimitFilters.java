@@ -79,6 +79,11 @@ public final class RateLimitFilters {
                 .putFilterMetadata(METADATA, metadata);
     }
 
+    /** The configuration of a filter that has only one bucket. */
+    public static LocalRateLimit single(TrafficRateLimit limit) {
+        return RouteRuleBuilder.limit(limit);
+    }
+
     /** The configuration of one filter, with the given limits by bucket name. */
     public static TypedExtensionConfig configuration(String filter, SortedMap<String, TrafficRateLimit> limits) {
         LocalRateLimit.Builder config = LocalRateLimit.newBuilder();

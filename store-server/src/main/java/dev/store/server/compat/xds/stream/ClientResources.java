@@ -2,11 +2,13 @@ package dev.store.server.compat.xds.stream;
 
 import dev.store.api.Limits;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.GatewayVersion;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.compat.xds.gateway.GatewayResources;
 import dev.store.server.compat.xds.resource.ClientWarnings;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
@@ -20,6 +22,7 @@ import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.gateway.GatewayParser;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +48,20 @@ final class ClientResources {
     }
 
     private ProxyResources proxy(Node node) {
+        String gateway = NodeInfo.metadataString(node, NodeInfo.GATEWAY);
+        if (!gateway.isEmpty()) {
+            return new GatewayResources(
+                    () -> gateway(gateway), nodeInfo, context.resources(), client, this::isReadable);
+        }
         return SidecarResources.of(
                 node, SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable);
+    }
+
+    private @Nullable GatewayVersion gateway(String name) {
+        GatewayVersion version = context.gateways().versionFor(client, nodeInfo.namespace(), name);
+        return version != null && filter.allows(GatewayParser.readPermission(nodeInfo.namespace(), name))
+                ? version
+                : null;
     }
 
     NodeInfo nodeInfo() {
@@ -90,7 +105,9 @@ final class ClientResources {
             return item.sent();
         }
         if (kind == ResourceKind.SECRET) {
-            return context.secrets().get(name.written(), caller);
+            return proxy != null && proxy.owns(kind, name.written())
+                    ? proxy.resource(kind, name.written())
+                    : context.secrets().get(name.written(), caller);
         }
         if (proxy != null && name.service().isEmpty()) {
             return proxy.resource(kind, name.written());

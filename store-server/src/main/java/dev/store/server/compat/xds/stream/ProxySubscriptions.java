@@ -43,8 +43,9 @@ final class ProxySubscriptions {
 
     /** Subscribes to the changes that affect the proxy. Must be called before its resources are planned. */
     void followNamespaces() {
-        Set<String> before = namespaces;
-        if (!before.equals(proxy.namespaces())) {
+        // A gateway can change its namespaces before the first subscription exists.
+        while (!namespaces.equals(proxy.namespaces())) {
+            Set<String> before = namespaces;
             namespaces = Set.copyOf(proxy.namespaces());
             namespaces.stream()
                     .filter(name -> !before.contains(name))

@@ -3,6 +3,7 @@ package dev.store.server.compat.xds.stream;
 import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.gateway.GatewayView;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -16,6 +17,7 @@ public record XdsContext(
         String member,
         XdsResourceCache resources,
         XdsClientRegistry registry,
+        GatewayView gateways,
         ProxySecrets secrets,
         NackMetrics nacks,
         Freshness freshness,

@@ -157,6 +157,8 @@ public final class PublishValidator {
                     drafts.add(new ContentRule.Draft(name.name(), next.getType(), next.getContent()));
                 }
             });
+            drafts.forEach(draft ->
+                    rule.authorize(caller.namespace(), draft, needed -> authorizer.require(caller, method, needed)));
             Consumer<String> requireWrite = other -> authorizer.require(
                     caller,
                     method,

@@ -16,8 +16,11 @@ import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
+import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.concurrent.HostResolver;
+import dev.store.server.core.gateway.GatewayParser;
+import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.CanaryPolicy;
@@ -64,6 +67,7 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
                 "n1",
                 new XdsResourceCache(this, this, new HostAddresses(resolver, serviceKey -> {}), outline),
                 registry,
+                new GatewayView(new GatewayParser((group, name, type, content) -> null)),
                 new ProxySecrets(null, Authorizer.open()),
                 new NackMetrics(),
                 this,

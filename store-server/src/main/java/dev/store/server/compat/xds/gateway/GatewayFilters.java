@@ -1,0 +1,170 @@
+package dev.store.server.compat.xds.gateway;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Message;
+import com.google.protobuf.UInt32Value;
+import dev.store.api.v1.GatewayCors;
+import dev.store.server.compat.xds.resource.ApiListenerBuilder;
+import dev.store.server.compat.xds.resource.RateLimitFilters;
+import dev.store.server.compat.xds.v3.Buffer;
+import dev.store.server.compat.xds.v3.BufferPerRoute;
+import dev.store.server.compat.xds.v3.Cors;
+import dev.store.server.compat.xds.v3.CorsPolicy;
+import dev.store.server.compat.xds.v3.DirectResponseAction;
+import dev.store.server.compat.xds.v3.ExtensionConfigSource;
+import dev.store.server.compat.xds.v3.HTTPFault;
+import dev.store.server.compat.xds.v3.HeaderMutation;
+import dev.store.server.compat.xds.v3.HeaderMutationPerRoute;
+import dev.store.server.compat.xds.v3.HeaderValueOption;
+import dev.store.server.compat.xds.v3.HttpFilter;
+import dev.store.server.compat.xds.v3.Int64Range;
+import dev.store.server.compat.xds.v3.JwtAuthentication;
+import dev.store.server.compat.xds.v3.LocalRateLimit;
+import dev.store.server.compat.xds.v3.MutationRules;
+import dev.store.server.compat.xds.v3.Route;
+import dev.store.server.compat.xds.v3.RouteConfiguration;
+import dev.store.server.compat.xds.v3.StringMatcher;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The HTTP filters of a gateway's listeners, and the settings of the simple ones. The list is the same for every gateway,
+ * so no route can ask for a check that its listener lacks.
+ */
+final class GatewayFilters {
+
+    private static final String HEADERS = "envoy.filters.http.header_mutation";
+    private static final String CORS = "envoy.filters.http.cors";
+    private static final String BUFFER = "envoy.filters.http.buffer";
+    private static final int TOO_LARGE = 413;
+    private static final List<String> CORS_METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
+    private static final List<String> CORS_HEADERS = List.of("authorization", "content-type");
+
+    private GatewayFilters() {}
+
+    /**
+     * The filters before the router, in order. CORS precedes the checks, so that a preflight needs no token and a page can
+     * read a refusal. Limits by address precede the token's verification, which they protect. The other limits follow it, so
+     * that they can use claims, and so that requests without a valid token cannot empty a shared bucket.
+     */
+    static List<HttpFilter> all() {
+        List<HttpFilter> filters = new ArrayList<>(List.of(
+                ApiListenerBuilder.filter(HEADERS, HeaderMutation.getDefaultInstance()),
+                ApiListenerBuilder.filter(CORS, Cors.getDefaultInstance()),
+                discovered(GatewayRateLimits.BY_ADDRESS, LocalRateLimit.getDefaultInstance()),
+                discovered(JwtFilter.NAME, JwtAuthentication.getDefaultInstance()),
+                discovered(GatewayRateLimits.OTHERS, LocalRateLimit.getDefaultInstance())));
+        filters.addAll(RateLimitFilters.filters());
+        filters.add(ApiListenerBuilder.filter(BUFFER, buffer(1)).toBuilder()
+                .setDisabled(true)
+                .build());
+        filters.add(ApiListenerBuilder.filter(ApiListenerBuilder.FAULT, HTTPFault.getDefaultInstance()));
+        return filters;
+    }
+
+    /** A filter whose configuration is a resource of its own (ECDS). Until it has one, Envoy responds with 500. */
+    private static HttpFilter discovered(String name, Message type) {
+        return HttpFilter.newBuilder()
+                .setName(name)
+                .setConfigDiscovery(ExtensionConfigSource.newBuilder()
+                        .setConfigSource(ApiListenerBuilder.SAME_STREAM)
+                        .addTypeUrls(Any.pack(type).getTypeUrl()))
+                .build();
+    }
+
+    /** Removes headers from every request, before any other filter sees them. */
+    static void removeOnArrival(RouteConfiguration.Builder routes, Collection<String> headers) {
+        if (!headers.isEmpty()) {
+            HeaderMutationPerRoute.Builder removal = HeaderMutationPerRoute.newBuilder();
+            headers.forEach(header -> removal.getMutationsBuilder()
+                    .addRequestMutations(
+                            MutationRules.HeaderMutation.newBuilder().setRemove(header)));
+            routes.putTypedPerFilterConfig(HEADERS, Any.pack(removal.build()));
+        }
+    }
+
+    /** Turns a route into one that responds with 413 to the requests whose Content-Length is above a limit. */
+    static Route.Builder refuseDeclaredSize(Route.Builder route, long bytes) {
+        route.getMatchBuilder()
+                .addHeadersBuilder()
+                .setName("content-length")
+                .setRangeMatch(Int64Range.newBuilder().setStart(bytes + 1).setEnd(Long.MAX_VALUE));
+        return route.setDirectResponse(DirectResponseAction.newBuilder().setStatus(TOO_LARGE));
+    }
+
+    /**
+     * Makes a route buffer each request, and respond with 413 once the buffer is above a limit. Envoy does not count the
+     * part of the body that arrives last, so this only backs up {@link #refuseDeclaredSize} for bodies without a length.
+     */
+    static void limitSize(Route.Builder route, long bytes) {
+        route.putTypedPerFilterConfig(
+                BUFFER,
+                Any.pack(BufferPerRoute.newBuilder().setBuffer(buffer(bytes)).build()));
+    }
+
+    private static Buffer buffer(long bytes) {
+        return Buffer.newBuilder()
+                .setMaxRequestBytes(UInt32Value.of((int) bytes))
+                .build();
+    }
+
+    static void allowOrigins(Route.Builder route, GatewayCors cors) {
+        CorsPolicy.Builder policy = CorsPolicy.newBuilder()
+                .setAllowMethods(String.join(",", cors.getMethodsCount() == 0 ? CORS_METHODS : cors.getMethodsList()))
+                .setAllowHeaders(String.join(",", cors.getHeadersCount() == 0 ? CORS_HEADERS : cors.getHeadersList()))
+                .setExposeHeaders(String.join(",", cors.getExposeHeadersList()))
+                .setAllowCredentials(BoolValue.of(cors.getCredentials()))
+                .setForwardNotMatchingPreflights(BoolValue.of(false));
+        if (cors.getMaxAgeMs() > 0) {
+            policy.setMaxAge(Long.toString(cors.getMaxAgeMs() / 1_000));
+        }
+        for (String origin : cors.getOriginsList()) {
+            StringMatcher.Builder matcher = policy.addAllowOriginStringMatchBuilder();
+            if (origin.contains("*.")) {
+                matcher.getSafeRegexBuilder().setRegex(wildcardRegex(origin));
+            } else {
+                matcher.setExact(origin);
+            }
+        }
+        route.putTypedPerFilterConfig(CORS, Any.pack(policy.build()));
+    }
+
+    /** The CORS filter ignores redirects and fixed responses, so a copy of such a route adds the headers itself. */
+    static Route forAllowedOrigins(Route.Builder route, GatewayCors cors) {
+        String origins = cors.getOriginsList().stream()
+                .map(origin -> origin.equals("*") ? ".+" : wildcardRegex(origin))
+                .collect(Collectors.joining("|"));
+        route.getMatchBuilder()
+                .addHeadersBuilder()
+                .setName("origin")
+                .getStringMatchBuilder()
+                .getSafeRegexBuilder()
+                .setRegex(origins);
+        setResponseHeader(route, "access-control-allow-origin", "%REQ(origin)%");
+        if (cors.getCredentials()) {
+            setResponseHeader(route, "access-control-allow-credentials", "true");
+        }
+        if (cors.getExposeHeadersCount() > 0) {
+            String exposed = String.join(",", cors.getExposeHeadersList());
+            setResponseHeader(route, "access-control-expose-headers", exposed.replace("%", "%%"));
+        }
+        return route.build();
+    }
+
+    /** @param format the value, in which Envoy expands {@code %NAME%} */
+    static void setResponseHeader(Route.Builder route, String name, String format) {
+        route.addResponseHeadersToAddBuilder()
+                .setAppendAction(HeaderValueOption.HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD)
+                .getHeaderBuilder()
+                .setKey(name)
+                .setValue(format);
+    }
+
+    /** A regular expression for a text in which {@code *} stands for the labels of a host name. */
+    static String wildcardRegex(String text) {
+        return com.google.re2j.Pattern.quote(text).replace("\\*", "[a-z0-9_.-]+");
+    }
+}

@@ -1,0 +1,273 @@
+package dev.store.server.compat.xds.gateway;
+
+import dev.store.api.Limits;
+import dev.store.api.v1.GatewaySpec;
+import dev.store.api.v1.GatewayVersion;
+import dev.store.api.v1.TrafficRateLimit;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.server.compat.xds.resource.NodeInfo;
+import dev.store.server.compat.xds.resource.ProxySecrets;
+import dev.store.server.compat.xds.resource.RateLimitFilters;
+import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
+import dev.store.server.compat.xds.resource.VersionedResource;
+import dev.store.server.compat.xds.resource.XdsResourceCache;
+import dev.store.server.compat.xds.sidecar.PolicyIsolation;
+import dev.store.server.compat.xds.sidecar.ProxyResources;
+import dev.store.server.compat.xds.sidecar.Rejection;
+import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.gateway.EffectiveRoute;
+import dev.store.server.core.gateway.GatewayCertificates;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The xDS resources of one proxy that runs a gateway. Not thread-safe: only the serial task (pump) of the proxy's stream
+ * uses it.
+ *
+ * <p>The proxy has no listeners while its gateway is missing, invalid or not readable for it. If it rejects the route
+ * table, only the traffic policies of the targets are substituted. The gateway itself never is, because a route without its
+ * checks must not be served.
+ */
+public final class GatewayResources implements ProxyResources {
+
+    /**
+     * Starts the names of the resources. It is not valid in the name of a service, so a member that does not know gateways
+     * ignores these names, and never replaces the routes with unchecked ones.
+     */
+    static final String PREFIX = ProxySecrets.GATEWAY_PREFIX;
+
+    static final String ROUTES = PREFIX + "routes";
+
+    private static final String SELF_SIGNED = PREFIX + GatewayCertificates.SELF_SIGNED;
+
+    /** The part of a {@link GatewayPlan} that is kept. */
+    private record Planned(
+            Map<ServiceKey, TrafficVersion> policies,
+            Set<String> clusters,
+            VersionedResource routes,
+            Map<String, SortedMap<String, TrafficRateLimit>> limits) {}
+
+    private final Supplier<@Nullable GatewayVersion> source;
+    private final NodeInfo nodeInfo;
+    private final XdsResourceCache resources;
+    private final CanaryCandidate client;
+    private final Predicate<ResourceName> isReadable;
+
+    /** The JWT requirements of this version and of earlier ones, whose routes the proxy uses until it has the new ones. */
+    private final Set<List<String>> requirements = new HashSet<>();
+
+    private GatewaySpec spec = GatewaySpec.getDefaultInstance();
+    private PolicyIsolation isolation = new PolicyIsolation();
+    private @Nullable Planned planned;
+    private @Nullable Planned sent;
+    private @Nullable VersionedResource selfSigned;
+    private String sentNonce = "";
+    private String acceptedVersion = "";
+    private String rejectedVersion = "";
+    private String reason = "";
+    private long rejectedAtMs;
+
+    /** @param source the current version of the gateway; null if there is none that the proxy may read */
+    public GatewayResources(
+            Supplier<@Nullable GatewayVersion> source,
+            NodeInfo nodeInfo,
+            XdsResourceCache resources,
+            CanaryCandidate client,
+            Predicate<ResourceName> isReadable) {
+        this.source = source;
+        this.nodeInfo = nodeInfo;
+        this.resources = resources;
+        this.client = client;
+        this.isReadable = isReadable;
+    }
+
+    /** The version of the gateway that the resources are built from; it has no listeners if there is none. */
+    public GatewaySpec spec() {
+        return spec;
+    }
+
+    @Override
+    public void invalidate() {
+        planned = null;
+        GatewayVersion version = source.get();
+        GatewaySpec next = version == null ? GatewaySpec.getDefaultInstance() : version.getSpec();
+        if (next.equals(spec)) {
+            return;
+        }
+        spec = next;
+        if (!rejectedVersion.isEmpty()) {
+            // The previous version may have been at fault, and not the policies that were blamed.
+            isolation = new PolicyIsolation();
+            rejectedVersion = "";
+        }
+        Set<String> issuers = new HashSet<>(Set.of(EffectiveRoute.NO_TOKEN));
+        spec.getIssuersList().forEach(issuer -> issuers.add(issuer.getName()));
+        boolean full = requirements.size() > Limits.GATEWAY_ROUTES;
+        requirements.removeIf(names -> full || !issuers.containsAll(names));
+        EffectiveRoute.of(spec).stream()
+                .map(EffectiveRoute::jwt)
+                .filter(names -> !names.isEmpty())
+                .forEach(requirements::add);
+    }
+
+    @Override
+    public Set<String> namespaces() {
+        return Stream.concat(
+                        Stream.of(nodeInfo.namespace()),
+                        EffectiveRoute.of(spec).stream().map(route -> route.namespace(nodeInfo.namespace())))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<String> listeners() {
+        return spec.getListenersList().stream()
+                .map(GatewayListenerBuilder::name)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<String> clusters() {
+        return planned().clusters;
+    }
+
+    @Override
+    public boolean owns(ResourceKind kind, String name) {
+        if (kind == ResourceKind.SECRET) {
+            return name.equals(SELF_SIGNED);
+        }
+        return kind == ResourceKind.ROUTES
+                ? name.equals(ROUTES)
+                : Set.of(JwtFilter.NAME, GatewayRateLimits.BY_ADDRESS, GatewayRateLimits.OTHERS)
+                                .contains(name)
+                        || RateLimitFilters.NAMES.contains(name);
+    }
+
+    @Override
+    public @Nullable VersionedResource resource(ResourceKind kind, String name) {
+        GatewaySpec current = spec;
+        return switch (kind) {
+            case LISTENER ->
+                current.getListenersList().stream()
+                        .filter(listener ->
+                                GatewayListenerBuilder.name(listener).equals(name))
+                        .findFirst()
+                        .map(listener -> resources.shared(
+                                kind, name, current, () -> GatewayListenerBuilder.of(current, listener)))
+                        .orElse(null);
+            case CLUSTER ->
+                current.getIssuersList().stream()
+                        .filter(issuer -> !issuer.getJwksUrl().isEmpty()
+                                && JwtFilter.clusterName(issuer).equals(name))
+                        .findFirst()
+                        .map(issuer -> resources.shared(kind, name, issuer, () -> JwtFilter.cluster(issuer)))
+                        .orElse(null);
+            case ROUTES -> planned().routes;
+            case FILTER -> filter(name);
+            case SECRET -> selfSigned();
+            case ENDPOINTS -> null;
+        };
+    }
+
+    private VersionedResource filter(String name) {
+        if (name.equals(JwtFilter.NAME)) {
+            return resources.shared(
+                    ResourceKind.FILTER,
+                    name,
+                    List.of(spec.getIssuersList(), Set.copyOf(requirements)),
+                    () -> JwtFilter.configuration(spec.getIssuersList(), requirements));
+        }
+        if (name.startsWith(PREFIX)) {
+            return resources.shared(ResourceKind.FILTER, name, spec, () -> GatewayRateLimits.configuration(name, spec));
+        }
+        SortedMap<String, TrafficRateLimit> own = planned().limits.getOrDefault(name, Collections.emptySortedMap());
+        return resources.shared(ResourceKind.FILTER, name, own, () -> RateLimitFilters.configuration(name, own));
+    }
+
+    /** Each stream gets a key of its own, so that no other client can obtain it. */
+    private VersionedResource selfSigned() {
+        if (selfSigned == null) {
+            selfSigned = resources.shared(
+                    ResourceKind.SECRET, SELF_SIGNED, new Object(), () -> SelfSignedCertificate.secret(SELF_SIGNED));
+        }
+        return selfSigned;
+    }
+
+    private Planned planned() {
+        Planned next = planned;
+        while (next == null) {
+            GatewayPlan plan = new GatewayPlan(
+                    spec,
+                    nodeInfo,
+                    service -> isReadable(service)
+                            ? isolation.choose(service, resources.outline().policy(service, client))
+                            : TrafficVersion.getDefaultInstance(),
+                    service -> resources.outline().hasGrpcPort(service) && isReadable(service));
+            VersionedResource routes = plan.routes(resources);
+            // A table that the proxy has already accepted or rejected is not sent again, so that result is applied
+            // here.
+            boolean tryAnother = routes.version().equals(acceptedVersion)
+                    ? isolation.accepted(plan.policies())
+                    : routes.version().equals(rejectedVersion)
+                            && isolation.rejected(plan.policies(), reason, rejectedAtMs);
+            if (!tryAnother) {
+                next = new Planned(plan.policies(), plan.clusters(), routes, plan.limits());
+            }
+        }
+        planned = next;
+        return next;
+    }
+
+    private boolean isReadable(ServiceKey service) {
+        return isReadable.test(ResourceName.ofAll("", service.namespace()).sibling(service.service()));
+    }
+
+    @Override
+    public boolean uses(ServiceKey service) {
+        return planned != null && planned.policies.containsKey(service);
+    }
+
+    @Override
+    public void restoreRoutes(String name, String version) {
+        acceptedVersion = version;
+    }
+
+    @Override
+    public void sentRoutes(String name, String nonce) {
+        sent = planned;
+        sentNonce = nonce;
+    }
+
+    @Override
+    public boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
+        Planned table = sent;
+        if (table == null || !nonce.equals(sentNonce)) {
+            return false;
+        }
+        sent = null;
+        if (error == null) {
+            acceptedVersion = table.routes.version();
+            rejectedVersion = "";
+            return isolation.accepted(table.policies);
+        }
+        rejectedVersion = table.routes.version();
+        reason = error;
+        rejectedAtMs = atMs;
+        return isolation.rejected(table.policies, error, atMs);
+    }
+
+    @Override
+    public Stream<Rejection> rejections() {
+        return isolation.rejections();
+    }
+}

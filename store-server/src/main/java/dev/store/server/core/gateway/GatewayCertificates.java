@@ -1,0 +1,115 @@
+package dev.store.server.core.gateway;
+
+import dev.store.api.v1.GatewayHost;
+import dev.store.api.v1.GatewaySpec;
+import dev.store.server.core.tls.ProxyCertificates;
+import dev.store.server.core.traffic.HostPatterns;
+import dev.store.server.core.traffic.PolicyDocument;
+import java.security.PublicKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificates that gateways present to their clients. A gateway only names them. The files stay in each member's
+ * directory of proxy certificates, in a subdirectory for the proxies' user, so no private key enters the Raft log.
+ */
+public final class GatewayCertificates {
+
+    /** Names a certificate that a member generates, for a first try without any files. */
+    public static final String SELF_SIGNED = "self-signed";
+
+    private static final int MIN_RSA_BITS = 2_048;
+    private static final Set<Integer> EC_BITS = Set.of(256, 384, 521);
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    private volatile @Nullable ProxyCertificates files;
+
+    /** Sets the directory, before the node serves requests. Without one, only self-signed certificates exist. */
+    public void use(ProxyCertificates directory) {
+        files = directory;
+    }
+
+    /** The name of a host's certificate; empty if it has none. */
+    public static String nameFor(GatewaySpec spec, GatewayHost host) {
+        return host.getCertificate().isEmpty() ? spec.getCertificate() : host.getCertificate();
+    }
+
+    /** The user as which the proxies of a gateway authenticate. */
+    public static String identity(GatewaySpec spec) {
+        return spec.getIdentity().isEmpty() ? spec.getGateway() : spec.getIdentity();
+    }
+
+    /** Reports each certificate that this member lacks, or that clients or Envoy would refuse. */
+    void check(GatewaySpec spec, PolicyDocument document) {
+        Set<String> reported = new HashSet<>();
+        for (int i = 0; i < spec.getHostsCount(); i++) {
+            GatewayHost host = spec.getHosts(i);
+            String name = nameFor(spec, host);
+            String problem = name.isEmpty() || name.equals(SELF_SIGNED) ? null : problem(identity(spec), name, host);
+            if (problem != null && reported.add(problem)) {
+                document.problem(
+                        host.getCertificate().isEmpty() ? "certificate" : "hosts[" + i + "].certificate", problem);
+            }
+        }
+    }
+
+    private @Nullable String problem(String user, String name, GatewayHost host) {
+        ProxyCertificates directory = files;
+        if (directory == null) {
+            return name + " is missing, because this member has no directory of certificates (expected: the setting"
+                    + " tls.proxy-certificates, or " + SELF_SIGNED + " for a test)";
+        }
+        ProxyCertificates.Pair pair = directory.ofGateway(user, name);
+        if (pair == null) {
+            return name + " is missing or unusable (expected: " + user + "/" + name + ".pem and " + user + "/" + name
+                    + "-key.pem in tls.proxy-certificates on every member; `store status` lists unusable files)";
+        }
+        X509Certificate certificate = pair.leaf();
+        if (certificate.getNotAfter().toInstant().isBefore(Instant.now())) {
+            return name + " expired at " + certificate.getNotAfter().toInstant() + " (expected: a renewed certificate)";
+        }
+        if (!isSupported(certificate.getPublicKey())) {
+            return name + " has a key that Envoy cannot use (expected: RSA with at least " + MIN_RSA_BITS
+                    + " bits, or EC on P-256, P-384 or P-521)";
+        }
+        List<String> names = names(certificate);
+        return host.getNamesList().stream()
+                .filter(wanted -> !wanted.equals(HostPatterns.ANY)
+                        && !names.contains(wanted)
+                        && !names.contains(wanted.replaceFirst("^[^.]+", "*")))
+                .map(wanted -> name + " is not valid for " + wanted
+                        + " (expected: a certificate with that subject alternative name)")
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean isSupported(PublicKey key) {
+        return key instanceof RSAPublicKey rsa
+                ? rsa.getModulus().bitLength() >= MIN_RSA_BITS
+                : key instanceof ECPublicKey ec
+                        && EC_BITS.contains(ec.getParams().getOrder().bitLength());
+    }
+
+    private static List<String> names(X509Certificate certificate) {
+        try {
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS))
+                    .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
+                    .toList();
+        } catch (CertificateParsingException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.store.server.core.gateway;
+
+import dev.store.api.v1.GatewayListener;
+import dev.store.api.v1.GatewaySpec;
+
+/** Facts about the listeners of a gateway. */
+public final class Listeners {
+
+    static final String ANY_IPV4 = "0.0.0.0";
+    static final String HTTP = "http";
+    static final String HTTPS = "https";
+
+    private Listeners() {}
+
+    /** Whether a listener terminates TLS. */
+    public static boolean isHttps(GatewayListener listener) {
+        return listener.getProtocol().equals(HTTPS);
+    }
+
+    /** Whether any listener of a gateway terminates TLS. */
+    public static boolean hasHttps(GatewaySpec spec) {
+        return spec.getListenersList().stream().anyMatch(Listeners::isHttps);
+    }
+
+    /** The port to which a listener redirects; 0 if it names none and the gateway has no HTTPS listener. */
+    public static int redirectPort(GatewaySpec spec, GatewayListener listener) {
+        return listener.getRedirectPort() != 0
+                ? listener.getRedirectPort()
+                : spec.getListenersList().stream()
+                        .filter(Listeners::isHttps)
+                        .mapToInt(GatewayListener::getPort)
+                        .findFirst()
+                        .orElse(0);
+    }
+
+    /** Whether two listeners on one machine would compete for the same connections. */
+    static boolean overlap(GatewayListener one, GatewayListener other) {
+        return one.getPort() == other.getPort()
+                && isIpv6(one) == isIpv6(other)
+                && (one.getAddress().equals(other.getAddress()) || isWildcard(one) || isWildcard(other));
+    }
+
+    private static boolean isIpv6(GatewayListener listener) {
+        return listener.getAddress().contains(":");
+    }
+
+    private static boolean isWildcard(GatewayListener listener) {
+        return listener.getAddress().chars().allMatch(c -> c == '0' || c == '.' || c == ':');
+    }
+}

@@ -1,0 +1,39 @@
+package dev.store.server.service.traffic;
+
+import dev.store.server.core.gateway.GatewayParser;
+import dev.store.server.core.gateway.GatewayView;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.traffic.TrafficPolicies;
+import java.util.List;
+
+/** The server module for gateways: their view, and the {@code store.v1.Gateway} service that gets and explains them. */
+public final class GatewayModule implements ServerModule {
+
+    private final GatewayParser parser;
+    private final GatewayView gateways;
+    private final TrafficPolicies policies;
+    private final ServiceDirectory services;
+
+    /** Creates the module from the views that it shares with other modules. */
+    public GatewayModule(
+            GatewayParser parser, GatewayView gateways, TrafficPolicies policies, ServiceDirectory services) {
+        this.parser = parser;
+        this.gateways = gateways;
+        this.policies = policies;
+        this.services = services;
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(gateways);
+    }
+
+    @Override
+    public void open(ServerContext context, Ports ports) {
+        ports.grpc().add(new GatewayService(parser, gateways, policies, services, context).bound());
+    }
+}

@@ -1,0 +1,50 @@
+package dev.store.server.service.traffic;
+
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.auth.ReadFilter;
+import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.gateway.EffectiveRoute;
+import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.traffic.ResolvedPolicy;
+import dev.store.server.core.traffic.TrafficPolicies;
+
+/**
+ * The targets of a gateway's routes, as the caller of an explain request may see them.
+ *
+ * @param namespace the namespace of the gateway
+ * @param proxy the proxy whose view is explained, for canary releases of policies
+ */
+record GatewayTargets(
+        String namespace,
+        TrafficPolicies policies,
+        ServiceDirectory services,
+        ReadFilter filter,
+        CanaryCandidate proxy) {
+
+    /** Merges a route with the policies of those targets that the caller may read. */
+    ResolvedPolicy resolve(EffectiveRoute route) {
+        return route.resolve(service -> {
+            TrafficVersion version =
+                    isReadable(route, service) ? policies.policyFor(proxy, route.namespace(namespace), service) : null;
+            return version == null ? null : version.getPolicy();
+        });
+    }
+
+    Destinations destinations(EffectiveRoute route, ResolvedPolicy resolved, String zone) {
+        return new Destinations(
+                resolved,
+                route.asPolicy(),
+                zone,
+                service -> isReadable(route, service)
+                        ? Destinations.VisibleService.of(services.service(route.namespace(namespace), service))
+                        : Destinations.VisibleService.HIDDEN);
+    }
+
+    private boolean isReadable(EffectiveRoute route, String service) {
+        return filter.allows(RequiredPermission.read(
+                AccessKind.ACCESS_KIND_SERVICES, route.namespace(namespace), NameRange.of(service)));
+    }
+}
