@@ -1,10 +1,47 @@
+import { html } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { loadStyles } from "../../core/element.js";
+import { Query } from "../../core/query.js";
 import { View } from "../../core/view.js";
-import { pageHeader } from "../../ui/parts.js";
+import { loaded } from "../../ui/parts.js";
+import "./browser.js";
+import "./lease-list.js";
+import "./lease-page.js";
 
-/** The Keys view. */
+await loadStyles(new URL("keys.css", import.meta.url).href);
+
+/** The Keys view. It shows the page that the URL names: a listing, a key, a new key, the leases or a lease. */
 export default class KeysView extends View {
+    /** The open directories of the tree. They are kept here so that they are still open after a visit to a key. */
+    #expanded = new Set();
+    /** @type {string | undefined} */
+    #place;
+    /** The pages of a key need the editor, which is large, so they are loaded when they are first opened. */
+    #keyPages = new Query(
+        this,
+        () => (this.params.key || this.params.create ? true : undefined),
+        () => import("./key-page.js"),
+        { keep: true },
+    );
+
     render() {
-        return pageHeader({ title: "Keys" });
+        const { key, lease, tab, create } = this.params;
+        if (key) return loaded(this.#keyPages, () => keyed(key, html`<store-key-page class="stack"></store-key-page>`));
+        if (create) return loaded(this.#keyPages, () => html`<store-key-editor class="stack"></store-key-editor>`);
+        if (lease) return keyed(lease, html`<store-lease-page class="stack"></store-lease-page>`);
+        if (tab === "leases") return html`<store-lease-list class="stack"></store-lease-list>`;
+        return html`<store-key-browser class="stack" .expanded=${this.#expanded}></store-key-browser>`;
+    }
+
+    /** After a move to another page, the keyboard and a screen reader continue at its top. */
+    updated() {
+        const { key, lease, tab, create, edit, prefix } = this.params;
+        const place = JSON.stringify([key, lease, tab === "leases", create, edit, prefix]);
+        if (this.#place !== undefined && this.#place !== place) {
+            this.closest("main")?.focus({ preventScroll: true });
+            scrollTo(0, 0);
+        }
+        this.#place = place;
     }
 }
 

@@ -1,6 +1,8 @@
 package dev.store.server.core.auth;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -12,6 +14,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.authz.LeaseAccess;
 import dev.store.raft.lease.LeaseState;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -78,6 +81,20 @@ public final class VisibleLeases {
                 .filter(key -> ScopedKey.area(key) == ScopedKey.USER_AREA)
                 .map(ScopedKey::key)
                 .toList();
+    }
+
+    /** Whether the state machine would now allow the caller to revoke a lease. It may read from disk. */
+    public boolean mayRevoke(long leaseId) {
+        Optional<LeaseState> lease = replica.lease(leaseId);
+        try {
+            lease.ifPresent(found -> access.requireRevocation(found, replica.leaseKeys(leaseId)));
+            return lease.isPresent();
+        } catch (StoreException e) {
+            if (e.code() != ErrorCode.PERMISSION_DENIED) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private Stream<ByteString> on(LeaseState lease) {

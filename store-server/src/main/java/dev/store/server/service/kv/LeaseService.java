@@ -168,6 +168,7 @@ public final class LeaseService implements BindableService {
                 .setAtLeastRevision(reply.getRevision())
                 .build();
         return reads.large(read, view -> response.addAllKeys(keys(caller, request.getLeaseId()))
+                .setMayRevoke(VisibleLeases.to(caller, replica).mayRevoke(request.getLeaseId()))
                 .build());
     }
 

@@ -1,0 +1,199 @@
+import {
+    base64,
+    call,
+    expect,
+    expectAccessible,
+    HOSTILE,
+    setEditorText,
+    test,
+    text,
+    tokenFor,
+} from "./support/fixtures.js";
+
+/** Reads and writes the keys of a namespace behind the page's back. */
+function store(namespace) {
+    return {
+        put: (key, value = "", more = {}) =>
+            call("kv/put", { namespace, put: { key: base64(key), value: base64(value), ...more } }),
+        putAll: (keys) =>
+            call("kv/txn", { namespace, txn: { then: keys.map((key) => ({ put: { key: base64(key) } })) } }),
+        get: async (key) => (await call("kv/get", { namespace, key: base64(key) })).entry,
+        grant: async () => (await call("lease/grant", { namespace, ttl_ms: "3600000" })).lease_id,
+    };
+}
+
+const link = (scope, name) => scope.getByRole("link", { name, exact: true });
+const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+const editor = (page) => page.locator("store-editor");
+
+test("keys are browsed, searched and deleted by prefix, and the list stays live", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    await open("keys");
+    await expect(page.getByRole("heading", { name: "No keys yet" })).toBeVisible();
+    await kv.putAll(["app/db/Primary-host", "app/name", ...Array.from({ length: 60 }, (_, i) => `jobs/${100 + i}`)]);
+
+    await button(page, "Contents of app/").click();
+    await button(page, "Contents of db/").click();
+    await expect(link(page, "Primary-host")).toBeVisible();
+    await expectAccessible(page);
+
+    await button(page, "Flat").click();
+    await button(page, "Next").click();
+    await expect(link(page, "jobs/159")).toBeVisible();
+    await button(page, "Previous").click();
+    await expect(link(page, "app/name")).toBeVisible();
+    await page.getByRole("searchbox").fill("b/prim");
+    await expect(page.getByText("1 match in 62 keys")).toBeVisible();
+    await link(page, "app/db/Primary-host").click();
+    await link(page, "app/").click();
+
+    await button(page, "Delete prefix").click();
+    const dialog = page.getByRole("dialog");
+    await expect(dialog).toContainText("2 keys");
+    await kv.put("app/late");
+    await button(dialog, "Delete keys").click();
+    await expect(dialog).toContainText("Nothing was deleted");
+    await expect(dialog).toContainText("3 keys");
+    await button(dialog, "Delete keys").click();
+    await expect(page.getByText("60 keys")).toBeVisible();
+    expect(await kv.get("app/name")).toBeUndefined();
+});
+
+test("an edit that conflicts loses neither value, and the history restores a deleted key", async ({
+    page,
+    open,
+    namespace,
+}) => {
+    const kv = store(namespace);
+    await open("keys", { create: true });
+    await page.getByLabel("Name", { exact: true }).fill(HOSTILE);
+    await setEditorText(editor(page), HOSTILE);
+    await button(page, "Create key").click();
+    await expect(page.getByRole("heading", { name: HOSTILE })).toBeVisible();
+
+    await link(page, "Edit").click();
+    await expect(button(page, "Save")).toBeVisible();
+    await setEditorText(editor(page), "mine");
+    const lease = await kv.grant();
+    const theirs = (await kv.put(HOSTILE, "theirs", { lease_id: lease })).header.revision;
+    await button(page, "Save").click();
+    await expect(page.getByRole("group", { name: "Their change" })).toContainText("theirs");
+    await expect(editor(page).getByRole("textbox")).toHaveText("mine");
+    expect(text((await kv.get(HOSTILE)).value)).toBe("theirs");
+    await expectAccessible(page);
+    await button(page, "Overwrite with my value").click();
+    await button(page, "Delete").click();
+    expect(await kv.get(HOSTILE)).toMatchObject({ value: base64("mine"), lease_id: lease });
+    await button(page, "Delete key").click();
+    await expect(page.getByRole("heading", { name: "This key does not exist" })).toBeVisible();
+
+    await link(page, "History").click();
+    const changes = page.getByRole("navigation", { name: "Changes" }).getByRole("link");
+    await expect(changes).toHaveText([/deleted\s+token:admin/, /token:admin/, /token:admin/, /created/]);
+    await changes.nth(2).click();
+    await expect(page.getByRole("group", { name: new RegExp(`to ${theirs}$`) })).toContainText(HOSTILE);
+    await expectAccessible(page);
+    await button(page, "Restore").click();
+    await button(page, "Restore value").click();
+    await expect(changes.first()).toContainText("current");
+    expect(await kv.get(HOSTILE)).toMatchObject({ value: base64("theirs"), lease_id: "0" });
+});
+
+test("any bytes work as a key, also in the URL, and values keep their bytes", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    const names = ["/", "/a//../%2F#?&+ ", "a\0\n\\x41\xc3\xa9\xed\xa0\x80", "\xff".repeat(4096)];
+    const keys = names.map((name) => Buffer.from(name, "latin1"));
+    for (const [i, key] of keys.entries()) await kv.put(key, `value ${i}`);
+    await open("keys", { mode: "flat" });
+    for (const i of keys.keys()) {
+        await page.getByRole("table").getByRole("link").nth(i).click();
+        await expect(editor(page)).toContainText(`value ${i}`);
+        if (i < keys.length - 1) await page.goBack();
+    }
+    await page.reload();
+    await expect(editor(page)).toContainText("value 3");
+
+    await kv.put(keys[3], '{"id":12345678901234567890}');
+    await expect(editor(page)).toContainText('"id": 12345678901234567890');
+    await kv.put(keys[3], Buffer.alloc(1024 * 1024, 0xfe));
+    await expect(editor(page)).toContainText("000000  fe fe");
+    await link(page, "Edit").click();
+    await expect(button(page, "Save")).toBeVisible();
+    await editor(page).getByRole("textbox").press("Delete");
+    await button(page, "Save").click();
+    await expect(page.getByRole("alert")).toContainText("odd");
+    await editor(page).getByRole("textbox").press("0");
+    await button(page, "Save").click();
+    await expect(editor(page)).toContainText("000000  0e fe");
+    const saved = Buffer.from((await kv.get(keys[3])).value, "base64");
+    expect(saved.equals(Buffer.alloc(1024 * 1024, 0xfe).fill(0x0e, 0, 1))).toBe(true);
+});
+
+test("a lease is granted, gets keys, and is revoked with them", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    await kv.putAll(["a", "b"]);
+    await open("keys", { tab: "leases" });
+    await button(page, "Grant lease").click();
+    await button(page, "Grant").click();
+    await button(page, "Attach key").click();
+    await page.getByLabel("Key", { exact: true }).fill("a");
+    await button(page, "Attach").click();
+    await link(page, "a").click();
+    const lease = (await kv.get("a")).lease_id;
+
+    await button(page, "Change lease").click();
+    await page.getByLabel("No lease").check();
+    await button(page, "Apply").click();
+    await button(page, "Attach lease").click();
+    await page.getByLabel("An existing lease").check();
+    await page.getByLabel("Lease ID").fill(lease);
+    await button(page, "Apply").click();
+    await link(page, lease).click();
+    await button(page, "Renew").click();
+    await expect(page.getByText("Renewed for 10 min")).toBeVisible();
+    await link(page, "Leases").click();
+    await expect(page.getByRole("row", { name: lease })).toContainText("10 min");
+
+    await link(page, lease).click();
+    await button(page, "Revoke").click();
+    await expect(page.getByRole("dialog")).toContainText("deletes 1 key");
+    await expectAccessible(page);
+    await button(page, "Revoke lease").click();
+    await expect(page.getByRole("heading", { name: "No leases" })).toBeVisible();
+    expect([await kv.get("a"), await kv.get("b")].map(Boolean)).toEqual([false, true]);
+});
+
+test("a reader of one prefix sees only its names, and is offered no change", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    const lease = await kv.grant();
+    await kv.putAll(["team-a/db", "team-b/db"]);
+    await kv.put("team-a/db", "new", { lease_id: lease });
+    const grant = {
+        kind: "ACCESS_KIND_KEYS",
+        actions: ["ACCESS_ACTION_READ"],
+        namespace,
+        names: { prefix: base64("team-a/") },
+    };
+    await call("access/change-role", { name: namespace, create: true, add_grants: [grant] });
+    const changes = page
+        .locator("main :is(a, button)")
+        .filter({ hasText: /New key|Edit|Delete|Attach|Change lease|Restore|Revoke|Renew/ });
+
+    await open("keys", {}, { token: await tokenFor(namespace) });
+    await expect(page.getByRole("table").getByRole("link")).toHaveText(["team-a/"]);
+    await link(page, "team-a/").click();
+    await expect(page.getByText("1 key")).toBeVisible();
+    await expect(changes).toHaveCount(0);
+    await link(page, "db").click();
+    await expect(editor(page)).toContainText("new");
+    await expect(changes).toHaveCount(0);
+    await expectAccessible(page);
+    await link(page, "History").click();
+    await page.getByRole("link", { name: "created" }).click();
+    await expect(page.getByText("The oldest known value")).toBeVisible();
+    await expect(changes).toHaveCount(0);
+    await link(page, "Value").click();
+    await link(page, lease).click();
+    await expect(link(page, "team-a/db")).toBeVisible();
+    await expect(changes).toHaveCount(0);
+});
