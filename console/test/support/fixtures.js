@@ -38,7 +38,7 @@ export const test = base.extend({
     open: ({ page, namespace }, use) =>
         use(async (view, params = {}, { token = process.env.STORE_TOKEN, node = 1 } = {}) => {
             const root = `http://${endpoint(node)}/`;
-            await page.goto(`${root}health`);
+            await page.goto(`${root}ui/favicon.svg`);
             await page.evaluate((value) => sessionStorage.setItem("store.token /api/v1/", value), token);
             await page.goto(`${root}ui/#/${view}?${new URLSearchParams({ ns: namespace, ...params })}`);
         }),

@@ -15,7 +15,7 @@ export default async function startCluster() {
         STORE_TOKEN: "",
     });
     const destroy = async () => {
-        await cli("cluster", "destroy");
+        await cli("cluster", "destroy", "--yes");
         await rm(directory, { recursive: true });
     };
     try {
