@@ -30,6 +30,7 @@ import dev.store.cli.members.StatusCommand;
 import dev.store.cli.namespaces.NamespaceCommands;
 import dev.store.cli.services.ServiceCommands;
 import dev.store.cli.snapshots.SnapshotCommands;
+import dev.store.cli.traffic.GatewayCommands;
 import dev.store.cli.traffic.TrafficCommands;
 import dev.store.cli.txn.TxnCommand;
 import dev.store.cli.xds.XdsCommands;
@@ -102,6 +103,7 @@ final class CommandTree {
         all.put("service", ServiceCommands::tree);
         all.put("config", ConfigCommands::tree);
         all.put("traffic", TrafficCommands::tree);
+        all.put("gateway", GatewayCommands::tree);
         all.put("lock", LockCommand::tree);
         all.put("semaphore", SemaphoreCommand::new);
         all.put("elect", ElectCommand::new);

@@ -3,7 +3,6 @@ package dev.store.cli.traffic;
 import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.cli.call.BlockingClient;
@@ -16,55 +15,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Maps traffic policies to the configuration entries that store them, and prints the results of policy changes. */
+/** Calls the configuration service for traffic policies or gateways, and prints the results of their changes. */
 final class PolicyEntries {
-    static final String GROUP = "store.traffic";
+    private final PolicyKind kind;
 
-    private PolicyEntries() {}
-
-    static ConfigKey key(String service) {
-        return ConfigKey.newBuilder().setGroup(GROUP).setName(service).build();
+    PolicyEntries(PolicyKind kind) {
+        this.kind = kind;
     }
 
-    /** Makes a configuration call, and rewords a not-found error in terms of the service instead of the entry. */
-    static <Q extends MessageLite, R extends MessageLite> R call(
-            BlockingClient client, Method<Q, R> method, Q request) {
+    /** Makes a configuration call, and rewords a not-found error in terms of the name instead of the entry. */
+    <Q extends MessageLite, R extends MessageLite> R call(BlockingClient client, Method<Q, R> method, Q request) {
         try {
             return client.unary(method, request);
         } catch (StoreException e) {
             String message = String.valueOf(e.getMessage());
-            String start = "entry: " + GROUP + "/";
+            String start = "entry: " + kind.group() + "/";
             if (e.code() != ErrorCode.CONFIG_NOT_FOUND || !message.startsWith(start)) {
                 throw e;
             }
-            String service = message.substring(start.length()).replaceFirst(" \\(expected: .*", "");
-            throw new StoreException(
-                    e.code(),
-                    "service: \"" + service
-                            + "\" has no traffic policy (expected: a service that `store traffic list` shows)",
-                    e.details(),
-                    null);
+            String name = message.substring(start.length()).replaceFirst(" \\(expected: .*", "");
+            throw new StoreException(e.code(), kind.missing(name), e.details(), null);
         }
     }
 
     /** Describes a published change for {@code --wait}. */
-    private static XdsRolloutRequest change(String namespace, long revision, List<ConfigOutcome> outcomes) {
-        return XdsRolloutRequest.newBuilder()
-                .setNamespace(namespace)
-                .setRevision(revision)
-                .addAllServices(outcomes.stream()
-                        .map(outcome -> outcome.getKey().getName())
-                        .toList())
-                .build();
+    private XdsRolloutRequest change(String namespace, long revision, List<ConfigOutcome> outcomes) {
+        List<String> names =
+                outcomes.stream().map(outcome -> outcome.getKey().getName()).toList();
+        XdsRolloutRequest.Builder change =
+                XdsRolloutRequest.newBuilder().setNamespace(namespace).setRevision(revision);
+        return (kind == PolicyKind.GATEWAY ? change.addAllGateways(names) : change.addAllServices(names)).build();
     }
 
     /**
      * Prints the result of a policy change, and returns the exit code.
      *
-     * @param notes additional remarks for the user, by service
+     * @param notes additional remarks for the user, by name
      * @param rollout waits for the clients; text output shows the new versions before that
      */
-    static int print(
+    int print(
             CallCommand command,
             long revision,
             List<ConfigOutcome> outcomes,
@@ -77,11 +66,11 @@ final class PolicyEntries {
                     .object()
                     .field("revision", revision)
                     .field("dry_run", dryRun)
-                    .array("policies");
+                    .array(kind.plural());
             for (ConfigOutcome outcome : outcomes) {
-                String service = outcome.getKey().getName();
+                String name = outcome.getKey().getName();
                 json.object()
-                        .field("service", service)
+                        .field(kind.field(), name)
                         .field("version", outcome.getVersion())
                         .field("previous_version", outcome.getPreviousVersion())
                         .field("changed", outcome.getChanged());
@@ -89,7 +78,7 @@ final class PolicyEntries {
                     json.field("diff", outcome.getDiff());
                 }
                 json.array("notes");
-                notes.getOrDefault(service, List.of()).forEach(json::element);
+                notes.getOrDefault(name, List.of()).forEach(json::element);
                 json.endArray().endObject();
             }
             RolloutReport report = rollout.apply(change(command.namespace(), revision, outcomes));
@@ -97,16 +86,16 @@ final class PolicyEntries {
             return report.exitCode();
         }
         for (ConfigOutcome outcome : outcomes) {
-            String service = outcome.getKey().getName();
+            String name = outcome.getKey().getName();
             if (!outcome.getChanged()) {
-                command.context.println(service + " unchanged, version " + outcome.getVersion());
+                command.context.println(name + " unchanged, version " + outcome.getVersion());
             } else if (dryRun) {
-                command.context.println(service + " would become version " + outcome.getVersion());
+                command.context.println(name + " would become version " + outcome.getVersion());
                 ConfigText.printDiff(command.context, outcome.getDiff());
             } else {
-                command.context.println(service + " version " + outcome.getVersion() + ", revision " + revision);
+                command.context.println(name + " version " + outcome.getVersion() + ", revision " + revision);
             }
-            for (String note : notes.getOrDefault(service, List.of())) {
+            for (String note : notes.getOrDefault(name, List.of())) {
                 command.context.println("  note: " + ConfigText.escapeForTerminal(command.context, note));
             }
         }

@@ -25,7 +25,7 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
- * Parses a file of traffic policies, with one YAML or JSON document per service. The file may have a byte-order mark,
+ * Parses a file of traffic policies or gateways, with one YAML or JSON document for each. The file may have a byte-order mark,
  * Windows line endings or UTF-16 encoding.
  */
 final class PolicyFile {
@@ -37,20 +37,22 @@ final class PolicyFile {
     private static final Pattern CONTENT = Pattern.compile("(?m)^(?![ \\t]*(#|$)|%)");
 
     /**
-     * The policy of one service.
+     * The policy of one service, or one gateway.
      *
      * @param text the document; block-style YAML always includes the service name
      */
-    record Policy(String service, String text) {}
+    record Policy(String name, String text) {}
 
     /** A document and the number of lines before it in the file. */
     private record Part(String text, int linesBefore) {}
 
+    private final PolicyKind kind;
     private final String path;
     private final @Nullable String service;
 
-    private PolicyFile(String path, @Nullable String service) {
+    private PolicyFile(PolicyKind kind, String path, @Nullable String service) {
         this.path = path.equals("-") ? "standard input" : path;
+        this.kind = kind;
         this.service = service;
     }
 
@@ -60,43 +62,43 @@ final class PolicyFile {
      * @param path the file, or {@code -} for standard input
      * @param service the service, for a file that does not name one; null if the file must name it
      */
-    static List<Policy> read(Context context, String path, @Nullable String service) throws IOException {
+    static List<Policy> read(PolicyKind kind, Context context, String path, @Nullable String service)
+            throws IOException {
         ByteString bytes = Input.file(context, path, MAX_BYTES);
-        return new PolicyFile(path, service).policies(bytes);
+        return new PolicyFile(kind, path, service).policies(bytes);
     }
 
     /** Reads the policy of one service from a file that may also hold other policies. */
-    static Policy of(Context context, String path, String service) throws IOException {
-        PolicyFile file = new PolicyFile(path, null);
+    static Policy of(PolicyKind kind, Context context, String path, String service) throws IOException {
+        PolicyFile file = new PolicyFile(kind, path, null);
         List<Part> parts = parts(file.text(Input.file(context, path, MAX_BYTES)));
         if (parts.size() == 1) {
-            return new PolicyFile(path, service).policy(parts.get(0));
+            return new PolicyFile(kind, path, service).policy(parts.get(0));
         }
         return parts.stream()
                 .map(file::policy)
-                .filter(policy -> policy.service.equals(service))
+                .filter(policy -> policy.name.equals(service))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        file.path + ": contains no policy for " + service + " (expected: one)"));
+                        file.path + ": contains no " + kind.noun() + " for " + service + " (expected: one)"));
     }
 
     private List<Policy> policies(ByteString bytes) {
         List<Part> parts = parts(text(bytes));
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException(
-                    path + ": contains no policy (expected: fields such as service, routes)");
+            throw new IllegalArgumentException(path + ": contains " + nothing());
         }
         if (service != null && parts.size() > 1) {
-            throw new IllegalArgumentException(
-                    path + ": contains " + parts.size() + " policies (expected: only the policy for " + service + ")");
+            throw new IllegalArgumentException(path + ": contains " + parts.size() + " " + kind.plural()
+                    + " (expected: only the " + kind.noun() + " for " + service + ")");
         }
         List<Policy> policies = new ArrayList<>();
         Set<String> seen = new HashSet<>();
         for (Part part : parts) {
             Policy policy = policy(part);
-            if (!seen.add(policy.service)) {
-                throw new IllegalArgumentException(
-                        at(part.linesBefore + 1) + "service " + policy.service + " appears twice (expected: once)");
+            if (!seen.add(policy.name)) {
+                throw new IllegalArgumentException(at(part.linesBefore + 1) + kind.field() + " " + policy.name
+                        + " appears twice (expected: once)");
             }
             policies.add(policy);
         }
@@ -145,29 +147,35 @@ final class PolicyFile {
     private Policy policy(Part part) {
         Node root = root(part);
         if (!(root instanceof MappingNode mapping)) {
-            throw new IllegalArgumentException(
-                    at(part.linesBefore + 1) + "no policy (expected: fields such as service, routes)");
+            throw new IllegalArgumentException(at(part.linesBefore + 1) + nothing());
         }
         for (NodeTuple field : mapping.getValue()) {
             if (field.getKeyNode() instanceof ScalarNode name
-                    && name.getValue().equalsIgnoreCase("service")
+                    && name.getValue().equalsIgnoreCase(kind.field())
                     && field.getValueNode() instanceof ScalarNode value) {
                 if (service != null && !service.equals(value.getValue())) {
-                    throw new IllegalArgumentException(at(line(part, field.getKeyNode())) + "service: "
+                    throw new IllegalArgumentException(at(line(part, field.getKeyNode())) + kind.field() + ": "
                             + value.getValue() + " (expected: " + service + ")");
                 }
                 return new Policy(value.getValue(), part.text);
             }
         }
         if (service == null) {
-            throw new IllegalArgumentException(
-                    at(line(part, root)) + "the policy names no service (expected: a line such as service: payments)");
+            throw new IllegalArgumentException(at(line(part, root))
+                    + (kind == PolicyKind.GATEWAY
+                            ? "the gateway has no name (expected: a line such as gateway: edge)"
+                            : "the policy names no service (expected: a line such as service: payments)"));
         }
         return new Policy(service, named(mapping, service, part.text));
     }
 
-    private static String named(MappingNode policy, String service, String text) {
-        return policy.getFlowStyle() == FlowStyle.BLOCK ? "service: " + service + "\n" + text : text;
+    private String nothing() {
+        return "no " + kind.noun() + " (expected: fields such as "
+                + (kind == PolicyKind.GATEWAY ? "gateway, listeners, hosts)" : "service, routes)");
+    }
+
+    private String named(MappingNode policy, String service, String text) {
+        return policy.getFlowStyle() == FlowStyle.BLOCK ? kind.field() + ": " + service + "\n" + text : text;
     }
 
     private Node root(Part part) {
@@ -178,7 +186,7 @@ final class PolicyFile {
         try {
             return new Compose(settings)
                     .composeString(part.text)
-                    .orElseThrow(() -> new IllegalArgumentException(at(part.linesBefore + 1) + "no policy"));
+                    .orElseThrow(() -> new IllegalArgumentException(at(part.linesBefore + 1) + "no " + kind.noun()));
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
             int column = e.getProblemMark().map(mark -> mark.getColumn() + 1).orElse(1);

@@ -1,28 +1,12 @@
 package dev.store.cli.traffic;
 
-import com.google.protobuf.ByteString;
-import dev.store.api.Limits;
-import dev.store.api.error.StoreException;
-import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigPublishResponse;
-import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.call.TrafficMethods;
-import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.OperationIds;
-import dev.store.cli.configuration.ChangeAuthorOptions;
-import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code store traffic apply} command: publish the traffic policies of a file atomically. */
@@ -42,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "  store traffic apply -f payments.yaml --wait        fails if a proxy rejects it",
             "  store traffic apply payments -f canary.yaml        if the file names no service"
         })
-final class TrafficApply extends CallCommand {
+final class TrafficApply extends PolicyApply {
+
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -51,82 +36,25 @@ final class TrafficApply extends CallCommand {
     @Nullable
     String service;
 
-    @Option(
-            names = {"-f", "--file"},
-            paramLabel = "FILE",
-            order = 1,
-            description = "Policy file, or - for standard input.")
-    String file = "";
-
-    @Option(names = "--dry-run", order = 2, description = "Only validate, and show what would change.")
-    boolean dryRun;
-
-    @Mixin
-    final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
-
-    @Mixin
-    final RolloutWait wait = new RolloutWait();
-
     TrafficApply(Context context) {
-        super(context);
+        super(context, PolicyKind.TRAFFIC);
     }
 
     @Override
-    protected int run(BlockingClient client) throws IOException {
-        wait.check(dryRun);
-        if (file.isEmpty()) {
-            boolean isFile = service != null && service.contains(".");
-            throw new IllegalArgumentException("no file (expected: -f " + (isFile ? service : "FILE") + ")");
-        }
-        List<PolicyFile.Policy> policies = PolicyFile.read(context, file, service);
-        if (policies.size() > Limits.CONFIG_RELEASE_ENTRIES) {
-            throw new IllegalArgumentException(file + ": " + policies.size() + " policies (expected: at most "
-                    + Limits.CONFIG_RELEASE_ENTRIES + " in a file)");
-        }
-        ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
-                .setNamespace(namespace())
-                .setOperation(OperationIds.next())
-                .setAuthor(authorOptions.author(context))
-                .setComment(authorOptions.comment)
-                .setDryRun(dryRun);
-        for (PolicyFile.Policy policy : policies) {
-            request.addDrafts(ConfigDraft.newBuilder()
-                    .setKey(PolicyEntries.key(policy.service()))
-                    .setType(ConfigType.CONFIG_TYPE_YAML)
-                    .setContent(ByteString.copyFromUtf8(policy.text()))
-                    .setKeepLabels(true)
-                    .setKeepDescription(true));
-        }
-        ConfigPublishResponse response = client.unary(ConfigMethods.publish(), request.build());
-        Map<String, List<String>> notes = new LinkedHashMap<>();
-        for (PolicyFile.Policy policy : policies) {
-            notes.put(policy.service(), notes(client, policy));
-        }
-        return PolicyEntries.print(
-                this,
-                response.getHeader().getRevision(),
-                response.getOutcomesList(),
-                dryRun,
-                notes,
-                change -> wait.await(client, change));
+    @Nullable
+    String name() {
+        return service;
     }
 
-    /**
-     * Returns the server's notes on a valid policy, for example about a destination service that does not exist yet.
-     */
-    private List<String> notes(BlockingClient client, PolicyFile.Policy policy) {
-        try {
-            return client.unary(
-                            TrafficMethods.explain(),
-                            TrafficExplainRequest.newBuilder()
-                                    .setNamespace(namespace())
-                                    .setService(policy.service())
-                                    .setPolicy(policy.text())
-                                    .build())
-                    .getNotesList();
-        } catch (StoreException e) {
-            // The caller may have permission to publish but not to read, and the publish has already succeeded.
-            return List.of();
-        }
+    @Override
+    List<String> explain(BlockingClient client, PolicyFile.Policy policy) {
+        return client.unary(
+                        TrafficMethods.explain(),
+                        TrafficExplainRequest.newBuilder()
+                                .setNamespace(namespace())
+                                .setService(policy.name())
+                                .setPolicy(policy.text())
+                                .build())
+                .getNotesList();
     }
 }

@@ -1,24 +1,17 @@
 package dev.store.cli.traffic;
 
-import dev.store.api.v1.ConfigInstance;
-import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
-import dev.store.api.v1.TrafficStep;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.NamedValues;
 import dev.store.cli.configuration.ConfigText;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
-import dev.store.cli.print.Table;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store traffic explain payments /pay",
             "  store traffic explain payments /shop.Payments/Pay --method POST --header x-canary=yes",
-            "  store traffic explain payments /pay -f changed.yaml      with an unpublished policy"
+            "  store traffic explain payments /pay -f changed.yaml      with an unpublished policy",
+            "  store traffic explain --gateway edge /pay                through a gateway"
         })
 final class TrafficExplain extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service to call.")
@@ -42,56 +36,14 @@ final class TrafficExplain extends CallCommand {
     @Parameters(index = "1", paramLabel = "PATH", description = "Request path, including any query string.")
     String path = "";
 
-    @Option(names = "--method", paramLabel = "METHOD", order = 1, description = "HTTP method. Default: GET.")
-    String method = "";
+    @Mixin
+    final ExplainOptions call = new ExplainOptions();
 
     @Option(
-            names = "--header",
-            parameterConsumer = NamedValues.class,
-            paramLabel = "NAME=VALUE",
-            order = 2,
-            description = "Request header; may be repeated.")
-    Map<String, String> headers = new LinkedHashMap<>();
-
-    @Option(
-            names = "--host",
-            paramLabel = "HOST",
-            order = 3,
-            description = "Host of the request. Default: the service name.")
-    String host = "";
-
-    @Option(names = "--zone", paramLabel = "ZONE", order = 4, description = "Zone of the caller.")
-    String zone = "";
-
-    @Option(
-            names = {"-f", "--file"},
-            paramLabel = "FILE",
-            order = 5,
-            description = "Evaluate the policy in this file; - for standard input.")
-    @Nullable
-    String file;
-
-    @Option(
-            names = "--instance",
-            paramLabel = "ID",
-            order = 6,
-            description = "Instance id of the caller, for canary releases.")
-    String instance = "";
-
-    @Option(
-            names = "--label",
-            parameterConsumer = NamedValues.class,
-            paramLabel = "NAME=VALUE",
-            order = 7,
-            description = "Label of the caller, for canary releases; may be repeated.")
-    Map<String, String> labels = new LinkedHashMap<>();
-
-    @Option(
-            names = "--address",
-            paramLabel = "IP",
-            order = 8,
-            description = "IP address of the caller, for canary releases.")
-    String address = "";
+            names = "--gateway",
+            order = 20,
+            description = "The first argument is a gateway, as for `store gateway explain`.")
+    boolean gateway;
 
     TrafficExplain(Context context) {
         super(context);
@@ -102,20 +54,21 @@ final class TrafficExplain extends CallCommand {
         if (path.isEmpty()) {
             throw new IllegalArgumentException("PATH: missing (expected: a path such as /pay)");
         }
+        if (gateway) {
+            return GatewayExplain.explain(this, client, call.forGateway(this, service, path));
+        }
         TrafficExplainRequest.Builder request = TrafficExplainRequest.newBuilder()
                 .setNamespace(namespace())
                 .setService(service)
                 .setPath(path)
-                .setMethod(method)
-                .setHost(host)
-                .setZone(zone)
-                .setCaller(ConfigInstance.newBuilder()
-                        .setId(instance)
-                        .putAllLabels(labels)
-                        .setAddress(address))
-                .putAllHeaders(headers);
-        if (file != null) {
-            request.setPolicy(PolicyFile.of(context, file, service).text());
+                .setMethod(call.method)
+                .setHost(call.host)
+                .setZone(call.zone)
+                .setCaller(call.caller())
+                .putAllHeaders(call.headers);
+        if (call.file != null) {
+            request.setPolicy(PolicyFile.of(PolicyKind.TRAFFIC, context, call.file, service)
+                    .text());
         }
         TrafficExplainResponse response = client.unary(TrafficMethods.explain(), request.build());
         if (json()) {
@@ -128,26 +81,7 @@ final class TrafficExplain extends CallCommand {
 
     private void print(TrafficExplainResponse response) throws IOException {
         StringBuilder text = new StringBuilder();
-        for (TrafficStep step : response.getStepsList()) {
-            text.append(step.getMatched() ? "route " : "not ")
-                    .append(step.getRoute())
-                    .append(": ")
-                    .append(step.getReason())
-                    .append('\n');
-        }
-        if (response.getDestinationsCount() > 0) {
-            Table table = new Table(3, "SHARE", "SERVICE", "SUBSET", "INSTANCES");
-            table.alignRight(0);
-            for (TrafficDestination one : response.getDestinationsList()) {
-                table.row(
-                        one.getWeight() + "%",
-                        one.getService(),
-                        one.getSubset().isEmpty() ? "-" : one.getSubset(),
-                        one.getInstancesCount() == 0 ? "none" : String.join(", ", one.getInstancesList()));
-            }
-            text.append(
-                    table.render(context.terminal().out() ? context.terminal().columns() : 0, true));
-        }
+        RoutingText.append(text, context, response.getStepsList(), response.getDestinationsList());
         String rules = RulesText.of(response.getRules());
         if (!rules.isEmpty()) {
             text.append("rules: ").append(rules).append('\n');
@@ -164,26 +98,9 @@ final class TrafficExplain extends CallCommand {
                 .field("service", service)
                 .field("version", response.getVersion())
                 .field("route", response.getRoute())
-                .field("proxy_service", response.getProxyService())
-                .array("steps");
-        for (TrafficStep step : response.getStepsList()) {
-            json.object()
-                    .field("route", step.getRoute())
-                    .field("matched", step.getMatched())
-                    .field("reason", step.getReason())
-                    .endObject();
-        }
-        json.endArray().array("destinations");
-        for (TrafficDestination one : response.getDestinationsList()) {
-            json.object()
-                    .field("service", one.getService())
-                    .field("subset", one.getSubset())
-                    .field("weight", one.getWeight())
-                    .array("instances");
-            one.getInstancesList().forEach(json::element);
-            json.endArray().endObject();
-        }
-        RulesText.fields(json.endArray().object("rules"), response.getRules()).endObject();
+                .field("proxy_service", response.getProxyService());
+        RoutingText.fields(json, response.getStepsList(), response.getDestinationsList());
+        RulesText.fields(json.object("rules"), response.getRules()).endObject();
         json.array("notes");
         response.getNotesList().forEach(json::element);
         return json.endArray().endObject().take();
