@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration;
 
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -258,8 +259,12 @@ final class ConfigReads {
                     return true;
                 });
             }
-            return ConfigHistoryResponse.newBuilder()
-                    .setHeader(context.headers().at(stored.revision()))
+            ConfigHistoryResponse.Builder response = ConfigHistoryResponse.newBuilder();
+            Optional.ofNullable(context.view().entry(name))
+                    .flatMap(EntryState::canaryRelease)
+                    .filter(canary -> canary.getVersion() == record.getGrayVersion())
+                    .ifPresent(response::setGray);
+            return response.setHeader(context.headers().at(stored.revision()))
                     .addAllVersions(newestFirst)
                     .setMore(first > Math.max(1, record.getFirstKept()))
                     .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())

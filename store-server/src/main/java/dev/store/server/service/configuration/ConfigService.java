@@ -5,7 +5,6 @@ import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ConfigGray;
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListGraysRequest;
@@ -22,6 +21,7 @@ import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.service.configuration.publish.CanaryChanges;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigDeletionChange;
+import dev.store.server.service.configuration.publish.DraftValidation;
 import dev.store.server.service.configuration.publish.DryRun;
 import dev.store.server.service.configuration.publish.Publication;
 import dev.store.server.service.configuration.publish.RetentionChanges;
@@ -31,7 +31,6 @@ import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.EntryState;
-import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.subscription.ConfigStream;
 import dev.store.server.service.configuration.subscription.RolloutStatusCollector;
 import dev.store.server.service.configuration.subscription.SubscriberContext;
@@ -82,6 +81,8 @@ final class ConfigService implements BindableService {
                 .unary(ConfigGrpc.getDeleteMethod(), ConfigPermissions.DELETE, this::delete)
                 .unary(ConfigGrpc.getGetMethod(), ConfigPermissions.read(request -> request.getKey()), reads::get)
                 .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
+                .unary(ConfigGrpc.getBrowseMethod(), ConfigPermissions.BROWSE, new EntryBrowser(context)::browse)
+                .unary(ConfigGrpc.getValidateMethod(), ConfigPermissions.VALIDATE, new DraftValidation(context)::run)
                 .unary(
                         ConfigGrpc.getSearchMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
@@ -183,6 +184,7 @@ final class ConfigService implements BindableService {
         } else if (!request.hasRule()) {
             throw ConfigRequests.invalid("request", "neither draft nor rule", "at least one of them");
         }
+        ConfigRequests.notNegative("expected_gray_version", request.getExpectedGrayVersion());
         if (request.hasRule()) {
             ConfigRequests.rule(request.getRule());
         }
@@ -219,18 +221,7 @@ final class ConfigService implements BindableService {
                     || !(from.group().isEmpty() || state.name().group().equals(from.group()))) {
                 break;
             }
-            var gray = state.canaryRecord();
-            EntryVersion version = state.canary();
-            if (gray != null && version != null) {
-                response.addGrays(ConfigGray.newBuilder()
-                        .setKey(state.name().toKey())
-                        .setVersion(gray.getVersion())
-                        .setNewestVersion(state.newestNumber())
-                        .setRule(gray.getRule())
-                        .setAuthor(gray.getAuthor())
-                        .setComment(gray.getComment())
-                        .setStartedAtMs(version.entry().getPublishedAtMs()));
-            }
+            state.canaryRelease().ifPresent(response::addGrays);
         }
         return response.build();
     }

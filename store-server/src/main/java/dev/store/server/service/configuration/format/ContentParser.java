@@ -146,7 +146,7 @@ public final class ContentParser {
     }
 
     /** Strips the byte order mark that Notepad, Excel and PowerShell write at the start of a file. */
-    private static String stripBom(String text) {
+    static String stripBom(String text) {
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 

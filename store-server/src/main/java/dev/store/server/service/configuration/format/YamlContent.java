@@ -24,7 +24,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * second builds the tree.
  */
 final class YamlContent {
-    private static final LoadSettings SETTINGS = LoadSettings.builder()
+    static final LoadSettings SETTINGS = LoadSettings.builder()
             .setLabel("content")
             .setSchema(new CoreSchema())
             .setAllowNonScalarKeys(true)

@@ -93,6 +93,7 @@ public final class CanaryChanges {
                     PublishValidator.requireUnchanged(command, name, state);
                     command.whenModifiedAt(
                             name.key(RecordKind.CONFIG_GRAY), state == null ? 0 : state.canaryModRevision());
+                    requireCanaryVersion(name, state, request);
                     ConfigGrayRule rule = rule(name, state, request);
                     long number = request.hasDraft()
                             ? putVersion(command, revision, name, state, request, this)
@@ -110,6 +111,23 @@ public final class CanaryChanges {
                 });
             }
         };
+    }
+
+    private static void requireCanaryVersion(
+            EntryName name, @Nullable EntryState state, ConfigStartGrayRequest request) {
+        long actual = state == null ? 0 : state.record().getGrayVersion();
+        long expected = request.getExpectedGrayVersion();
+        if (request.hasExpectedGrayVersion() && expected != actual) {
+            throw new StoreException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "canary version of " + name + ": " + actual + " (expected: " + expected
+                            + "; 0 means that no canary release is active)",
+                    Map.of(
+                            "entry", name.toString(),
+                            "expected", String.valueOf(expected),
+                            "actual", String.valueOf(actual)),
+                    null);
+        }
     }
 
     private static ConfigGrayRule rule(EntryName name, @Nullable EntryState state, ConfigStartGrayRequest request) {

@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.request;
 
+import dev.store.api.v1.ConfigBrowseRequest;
+import dev.store.api.v1.ConfigValidateRequest;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -38,6 +40,18 @@ public final class ConfigPermissions {
             },
             ConfigPublishRequest::getDryRun,
             false);
+
+    /** Validation reveals as much about the schemas and rules as a dry run, so it requires the same permissions. */
+    public static final MethodPermission<ConfigValidateRequest> VALIDATE =
+            MethodPermission.reads((permissions, caller, request) -> {
+                NameRange entry = entry(request.getKey());
+                permissions.require(RequiredPermission.write(KIND, caller.namespace(), entry));
+                permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry));
+            });
+
+    /** The service leaves out the entries that the caller may not read. */
+    public static final MethodPermission<ConfigBrowseRequest> BROWSE =
+            MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
 
     public static final MethodPermission<ConfigDeleteRequest> DELETE =
             MethodPermission.writeEach(KIND, request -> request.getDeletionsList().stream()

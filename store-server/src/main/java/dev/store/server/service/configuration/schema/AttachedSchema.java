@@ -27,9 +27,13 @@ public final class AttachedSchema {
         this.atMs = row.modifiedAtMs();
     }
 
+    public List<JsonSchema.Violation> violations(JsonNode content) {
+        return schema().violations(content);
+    }
+
     /** Rejects content that violates the schema. */
     public void check(EntryName entry, JsonNode content) {
-        List<JsonSchema.Violation> violations = schema().violations(content);
+        List<JsonSchema.Violation> violations = violations(content);
         if (!violations.isEmpty()) {
             JsonSchema.Violation first = violations.get(0);
             String more = violations.size() > 1 ? ", and " + (violations.size() - 1) + " more" : "";

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.schema;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.re2j.Pattern;
@@ -39,8 +40,17 @@ public final class JsonSchema {
     private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
     private static final RegularExpressionFactory RE2 = JsonSchema::pattern;
 
-    /** A schema violation: a JSON pointer into the content, and the reason. */
-    public record Violation(String path, String reason) {}
+    /**
+     * A schema violation.
+     *
+     * @param path a JSON pointer into the content
+     * @param property the missing or unexpected property of the object at that path; empty for other violations
+     */
+    public record Violation(String path, String reason, String property) {
+        public Violation(String path, String reason) {
+            this(path, reason, "");
+        }
+    }
 
     private static final class LimitReached extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -115,7 +125,7 @@ public final class JsonSchema {
             }
             for (Error error : found.subList(0, Math.min(found.size(), MAX_VIOLATIONS))) {
                 violations.add(new Violation(
-                        shortened(error.getInstanceLocation().toString()), shortened(error.getMessage())));
+                        shortened(error.getInstanceLocation().toString()), shortened(error.getMessage()), Objects.requireNonNullElse(error.getProperty(), "")));
             }
         } catch (RuntimeException | StackOverflowError e) {
             violations.add(new Violation("", "the schema cannot be evaluated: " + e));

@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.state;
 
+import dev.store.api.v1.ConfigGray;
+import java.util.Optional;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
@@ -39,6 +41,22 @@ public record EntryState(
     public @Nullable EntryVersion versionFor(CanaryCandidate instance) {
         CanaryRule chooses = rule;
         return chooses != null && canary != null && chooses.selects(instance) ? canary : newest;
+    }
+
+    /** The active canary release, as the API shows it. */
+    public Optional<ConfigGray> canaryRelease() {
+        if (canaryRecord == null || canary == null) {
+            return Optional.empty();
+        }
+        return Optional.of(ConfigGray.newBuilder()
+                .setKey(name.toKey())
+                .setVersion(canaryRecord.getVersion())
+                .setNewestVersion(newestNumber())
+                .setRule(canaryRecord.getRule())
+                .setAuthor(canaryRecord.getAuthor())
+                .setComment(canaryRecord.getComment())
+                .setStartedAtMs(canary.entry().getPublishedAtMs())
+                .build());
     }
 
     /** Whether the entry has a newest version that is not a deletion. */

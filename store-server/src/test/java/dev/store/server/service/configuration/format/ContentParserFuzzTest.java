@@ -51,6 +51,8 @@ class ContentParserFuzzTest {
                 assertThat(e).hasMessageContaining("expected: ");
                 return;
             }
+            assertThat(SourceMap.of(type, content).find(List.of("db", "port")).line())
+                    .isPositive();
             if (type != ConfigType.CONFIG_TYPE_XML && type != ConfigType.CONFIG_TYPE_TEXT) {
                 JsonNode tree = ContentParser.treeIfAny(type, content);
                 if (tree != null) {
