@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration;
 
-import java.util.Optional;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -38,6 +37,7 @@ import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.VersionNumbers;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

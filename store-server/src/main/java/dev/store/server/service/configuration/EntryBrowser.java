@@ -5,20 +5,20 @@ import dev.store.api.v1.ConfigBrowseRequest;
 import dev.store.api.v1.ConfigBrowseResponse;
 import dev.store.api.v1.ConfigGroupSummary;
 import dev.store.api.v1.ConfigSummary;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
-import dev.store.raft.keyspace.request.Requests;
 import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code Config.Browse}: the groups and entries that a caller may read. Counting the groups visits every entry of

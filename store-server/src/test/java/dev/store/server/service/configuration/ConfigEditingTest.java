@@ -1,5 +1,13 @@
 package dev.store.server.service.configuration;
 
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -17,22 +25,13 @@ import dev.store.api.v1.ConfigSummary;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ConfigValidateRequest;
 import java.util.List;
-import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
-import static dev.store.server.service.configuration.ConfigCalls.text;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the calls that an editor needs: validation with positions, and browsing. */
 class ConfigEditingTest extends OneConfigNode {
-    private static final String SCHEMA =
-            """
+    private static final String SCHEMA = """
             {"properties": {"db": {"properties": {"port": {"const": 1}}, "additionalProperties": false},
                             "db.port": {"const": "1"},
                             "s": {"items": {"properties": {"n": {"const": 1}}}}}}
@@ -104,7 +103,8 @@ class ConfigEditingTest extends OneConfigNode {
                         .build());
         ConfigBrowseRequest.Builder request = ConfigBrowseRequest.newBuilder().setGroup(group);
 
-        ConfigBrowseResponse first = config(node).browse(request.clone().setLimit(2).build());
+        ConfigBrowseResponse first =
+                config(node).browse(request.clone().setLimit(2).build());
         assertThat(names(first)).containsExactly("Big", "a");
         assertThat(first.getMore()).isTrue();
         assertThat(first.getGroups(0).getEntries()).isEqualTo(3);
@@ -117,7 +117,9 @@ class ConfigEditingTest extends OneConfigNode {
                 .containsExactly("Big");
         assertThat(names(config(node).browse(request.setDeleted(true).build()))).contains("gone");
         ConfigHistoryResponse history = config(node)
-                .history(ConfigHistoryRequest.newBuilder().setKey(key(entry("new"))).build());
+                .history(ConfigHistoryRequest.newBuilder()
+                        .setKey(key(entry("new")))
+                        .build());
         assertThat(history.getGray().getRule().getPercent()).isEqualTo(5);
     }
 

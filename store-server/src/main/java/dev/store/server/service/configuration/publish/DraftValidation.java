@@ -5,16 +5,13 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigProblem;
 import dev.store.api.v1.ConfigValidateRequest;
 import dev.store.api.v1.ConfigValidateResponse;
 import dev.store.api.v1.ReadOptions;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import dev.store.raft.Caller;
+import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.SourceMap;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
@@ -22,9 +19,12 @@ import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
-import dev.store.api.v1.ConfigGrpc;
+import java.util.ArrayList;
 import java.util.Arrays;
-import dev.store.server.core.records.RecordCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Serves {@code Config.Validate}. The verdict comes from the same {@link PublishValidator} that checks a publication, so

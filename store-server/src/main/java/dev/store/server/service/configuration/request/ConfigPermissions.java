@@ -1,9 +1,8 @@
 package dev.store.server.service.configuration.request;
 
-import dev.store.api.v1.ConfigBrowseRequest;
-import dev.store.api.v1.ConfigValidateRequest;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigBrowseRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigKey;
@@ -12,6 +11,7 @@ import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
+import dev.store.api.v1.ConfigValidateRequest;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.MethodPermission;

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.schema;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.re2j.Pattern;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -125,7 +125,9 @@ public final class JsonSchema {
             }
             for (Error error : found.subList(0, Math.min(found.size(), MAX_VIOLATIONS))) {
                 violations.add(new Violation(
-                        shortened(error.getInstanceLocation().toString()), shortened(error.getMessage()), Objects.requireNonNullElse(error.getProperty(), "")));
+                        shortened(error.getInstanceLocation().toString()),
+                        shortened(error.getMessage()),
+                        Objects.requireNonNullElse(error.getProperty(), "")));
             }
         } catch (RuntimeException | StackOverflowError e) {
             violations.add(new Violation("", "the schema cannot be evaluated: " + e));

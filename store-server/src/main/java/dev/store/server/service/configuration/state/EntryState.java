@@ -1,12 +1,12 @@
 package dev.store.server.service.configuration.state;
 
 import dev.store.api.v1.ConfigGray;
-import java.util.Optional;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.canary.CanaryRule;
 import dev.store.server.service.configuration.request.EntryName;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**

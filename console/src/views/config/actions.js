@@ -1,0 +1,148 @@
+// The dialogs that change an entry without the editor. Each names the version that it has shown to the user.
+import { html, nothing } from "lit";
+import { call } from "../../core/api.js";
+import { count } from "../../core/format.js";
+import { openDialog } from "../../ui/dialog.js";
+import { notice } from "../../ui/parts.js";
+import { toast } from "../../ui/toast.js";
+import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS } from "./entry.js";
+import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
+
+/** @typedef {{namespace: string, key: import("./entry.js").Key}} Target */
+
+/**
+ * @param {Target} target
+ * @param {string} version
+ */
+export async function rollBack(target, version) {
+    const { namespace, key } = target;
+    const old = await loadVersion(namespace, key, version);
+    let head = await loadHead(namespace, key);
+    const restore = head.version === "0";
+    return openDialog({
+        title: restore ? `Restore version ${version}?` : `Roll back to version ${version}?`,
+        wide: true,
+        confirm: restore ? "Restore" : "Roll back",
+        body: () =>
+            html`<p>
+                    Version ${version} of <strong>${pathOf(key)}</strong> is published again as a new version, and all
+                    subscribers receive it.
+                </p>
+                ${contentDiff(head.version === "0" ? `Version ${version}` : `Changes to version ${head.version}`, head, old, head.version === "0")}
+                ${reasonFields()}`,
+        submit: async (values) => {
+            try {
+                const request = {
+                    ...target,
+                    to_version: version,
+                    expected_version: head.newest,
+                    ...attribution(values),
+                };
+                const [outcome] = (await call("config/rollback", request)).outcomes;
+                toast(
+                    outcome.changed
+                        ? `Published version ${version} again as version ${outcome.version}.`
+                        : "The entry already has this content.",
+                );
+                return true;
+            } catch (failure) {
+                if (!hasReason(failure, "VERSION_CONFLICT")) throw failure;
+                head = await loadHead(namespace, key);
+                throw new Error(
+                    "Nothing was published, because the entry has just changed. Review the new diff, and try again.",
+                    { cause: failure },
+                );
+            }
+        },
+    });
+}
+
+/**
+ * @param {Target} target
+ * @param {string} version the newest version
+ */
+export async function deleteEntry(target, version) {
+    const { receipts } = await call("config/receipts", target);
+    const affected = PROXY_GROUPS.includes(target.key.group)
+        ? "Proxies and clients stop applying it at once, which can interrupt traffic."
+        : `It has ${count(receipts.length, "subscriber")} with an id. Every subscriber loses its values at once.`;
+    return openDialog({
+        title: `Delete ${pathOf(target.key)}?`,
+        confirm: "Delete",
+        danger: true,
+        body: () =>
+            html`<p>${affected}</p>
+                <p class="muted">The history stays, so you can restore a version later.</p>
+                ${reasonFields()}`,
+        submit: async (values) => {
+            const deletions = [{ key: target.key, expected_version: version }];
+            await call("config/delete", { namespace: target.namespace, deletions, ...attribution(values) });
+            toast(`Deleted ${pathOf(target.key)}.`);
+            return true;
+        },
+    });
+}
+
+/**
+ * Promotes or aborts a canary release.
+ * @param {Target} target
+ * @param {Api<"ConfigGray">} canary
+ * @param {boolean} promote
+ */
+export async function endCanary(target, canary, promote) {
+    const { version, newest_version: newest } = canary;
+    const [stable, tested] = await Promise.all(
+        [newest, version].map((number) => loadVersion(target.namespace, target.key, number)),
+    );
+    const { receipts } = await call("config/receipts", target);
+    const selected = receipts.filter((receipt) => receipt.meant_version === version);
+    const failed = selected.filter((receipt) => receipt.failure).length;
+    const effect = promote
+        ? `Version ${version} goes to all subscribers, including ${receipts.length - selected.length} outside the canary release.`
+        : `The canary release ends for ${count(selected.length, "subscriber")}. ${newest === "0" ? "The entry has no other version, so it disappears." : `Version ${newest} applies again.`}`;
+    const [before, after] = promote ? [stable, tested] : [tested, stable];
+    return openDialog({
+        title: promote ? `Promote version ${version}?` : `Abort the canary release of version ${version}?`,
+        wide: true,
+        confirm: promote ? "Promote" : "Abort release",
+        danger: !promote,
+        body: () =>
+            html`<p>
+                    ${PROXY_GROUPS.includes(target.key.group) ? `All proxies and clients will apply version ${after.version}.` : effect}
+                </p>
+                ${promote && failed ? notice("warning", `${count(failed, "subscriber")} could not apply this version.`) : nothing}
+                ${contentDiff("Changes", before, after, newest === "0")} ${reasonFields()}`,
+        submit: async (values) => {
+            await call(promote ? "config/promote-gray" : "config/abort-gray", {
+                ...target,
+                expected_version: version,
+                ...attribution(values),
+            });
+            toast(promote ? `Promoted version ${version}.` : "Aborted the canary release.");
+            return true;
+        },
+    });
+}
+
+/**
+ * @param {Target} target
+ * @param {Api<"ConfigGray">} canary
+ */
+export function changeRule(target, canary) {
+    return openDialog({
+        title: `Change who gets version ${canary.version}`,
+        wide: true,
+        confirm: "Change rule",
+        body: () => html`${ruleFields(canary.rule)} ${reasonFields()}`,
+        submit: async (values) => {
+            await call("config/start-gray", {
+                ...target,
+                rule: ruleOf(values),
+                expected_gray_version: canary.version,
+                ...attribution(values),
+            });
+            toast("Changed the rule.");
+            return true;
+        },
+    });
+}

@@ -1,0 +1,68 @@
+// Unpublished edits. They are kept in the tab's session storage, so they survive navigation, a reload and a new sign-in.
+// Entries may hold secrets, so drafts are not written to local storage, which outlives the session.
+import { identity } from "../../core/session.js";
+import { pathOf } from "./entry.js";
+
+/** @typedef {import("./entry.js").Key} Key */
+/** @typedef {{base: import("./entry.js").Head, content: import("./entry.js").Content}} Draft */
+
+const PREFIX = `store.draft ${location.pathname} `;
+
+/** @type {Map<string, Draft>} */
+const drafts = new Map(
+    Object.keys(sessionStorage)
+        .filter((id) => id.startsWith(PREFIX))
+        .map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]),
+);
+
+// Closing the tab discards its session storage.
+addEventListener("beforeunload", (event) => drafts.size > 0 && event.preventDefault());
+
+/** @param {string} namespace */
+function scope(namespace) {
+    return `${PREFIX}${JSON.stringify([identity.value?.principal, namespace])} `;
+}
+
+/**
+ * @param {string} namespace
+ * @param {Key} key
+ */
+export function findDraft(namespace, key) {
+    return drafts.get(scope(namespace) + pathOf(key));
+}
+
+/**
+ * The GROUP/NAME of each entry with a draft.
+ * @param {string} namespace
+ */
+export function draftPaths(namespace) {
+    const prefix = scope(namespace);
+    return [...drafts.keys()].filter((id) => id.startsWith(prefix)).map((id) => id.slice(prefix.length));
+}
+
+/**
+ * @param {string} namespace
+ * @param {Key} key
+ * @param {Draft} draft
+ * @returns {boolean} false if the storage is full, so that the draft lasts only until the page is reloaded
+ */
+export function saveDraft(namespace, key, draft) {
+    const id = scope(namespace) + pathOf(key);
+    drafts.set(id, draft);
+    try {
+        sessionStorage.setItem(id, JSON.stringify(draft));
+        return true;
+    } catch {
+        return false;
+    }
+}
+
+/**
+ * @param {string} namespace
+ * @param {Key} key
+ */
+export function discardDraft(namespace, key) {
+    const id = scope(namespace) + pathOf(key);
+    drafts.delete(id);
+    sessionStorage.removeItem(id);
+}

@@ -1,0 +1,198 @@
+// Names, formats and versions of configuration entries.
+import { html, nothing } from "lit";
+import { ApiError, call } from "../../core/api.js";
+import { toText } from "../../core/bytes.js";
+import { href } from "../../core/router.js";
+
+/** @typedef {{group: string, name: string}} Key */
+/** @typedef {keyof typeof FORMATS} Format */
+
+/**
+ * What a user can edit.
+ * @typedef {{text: string, format: Format, description: string, labels: Record<string, string>}} Content
+ */
+
+/**
+ * The version that an edit starts from: the canary version while a canary release is active, and otherwise the newest.
+ * `version` is "0" if the entry does not exist. `newest` is the version of subscribers outside the canary release.
+ * @typedef {Content & {version: string, newest: string, canary: boolean, author: string, reason: string}} Head
+ */
+
+export const FORMATS = { yaml: "YAML", json: "JSON", properties: "Properties", toml: "TOML", xml: "XML", text: "Text" };
+export const MAX_CONTENT_BYTES = 983_040;
+
+/** The groups whose entries are applied by proxies, which report no rollout status. */
+export const PROXY_GROUPS = ["store.traffic", "store.gateway"];
+
+/** @type {Head} */
+export const ABSENT = {
+    text: "",
+    format: "text",
+    description: "",
+    labels: {},
+    version: "0",
+    newest: "0",
+    canary: false,
+    author: "",
+    reason: "",
+};
+
+/** @param {Key | undefined} key */
+export function pathOf(key) {
+    return `${key?.group}/${key?.name}`;
+}
+
+/**
+ * @param {string} path GROUP/NAME
+ * @returns {Key}
+ */
+export function keyOf(path) {
+    const [group, ...rest] = path.split("/");
+    return { group, name: rest.join("/") };
+}
+
+/**
+ * @param {Key | undefined} key
+ * @param {import("../../core/router.js").Params} [params]
+ */
+export function entryHref(key, params = {}) {
+    return href("config", { entry: pathOf(key), ...params });
+}
+
+/** @param {Api<"ConfigType">} type */
+export function formatOf(type) {
+    return /** @type {Format} */ (type.replace("CONFIG_TYPE_", "").toLowerCase());
+}
+
+/** @param {Format} format */
+export function typeOf(format) {
+    return /** @type {Api<"ConfigType">} */ (`CONFIG_TYPE_${format.toUpperCase()}`);
+}
+
+/**
+ * The first draft of a new entry, with the format that its name suggests.
+ * @param {Key} key
+ * @returns {Content}
+ */
+export function template({ group, name }) {
+    const extension = name.slice(name.lastIndexOf(".") + 1).replace(/^yml$/, "yaml");
+    const format = Object.hasOwn(FORMATS, extension) ? /** @type {Format} */ (extension) : "text";
+    const text = new Map([
+        ["store.traffic", `service: ${name}\ntimeout: 5s\nroutes:\n  - name: all\n`],
+        [
+            "store.gateway",
+            `gateway: ${name}\nlisteners:\n  - port: 8080\nhosts:\n  - names: ["*"]\n    routes:\n      - response: {status: 404}\n`,
+        ],
+    ]).get(group);
+    return { text: text ?? "", format: text ? "yaml" : format, description: "", labels: {} };
+}
+
+/**
+ * @param {Api<"ConfigEntry">} entry
+ * @returns {Head}
+ */
+export function headOf(entry) {
+    const { version, description, labels, comment: reason } = entry;
+    const content = { text: toText(entry.content) ?? "", format: formatOf(entry.type), description, labels };
+    return {
+        ...content,
+        version,
+        newest: version,
+        canary: false,
+        author: entry.author || entry.principal || "anonymous",
+        reason,
+    };
+}
+
+/**
+ * @param {string} namespace
+ * @param {Key} key
+ * @param {string} version
+ * @param {AbortSignal} [signal]
+ */
+export async function loadVersion(namespace, key, version, signal) {
+    if (version === "0") return ABSENT;
+    const { entry } = await call("config/get", { namespace, key, version }, { signal });
+    return entry ? headOf(entry) : ABSENT;
+}
+
+/**
+ * Returns one page of an entry's history, which is empty if the entry has never existed.
+ * @param {ApiRequest<"config/history">} request
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Omit<Api<"ConfigHistoryResponse">, "header">>}
+ */
+export async function loadHistory(request, signal) {
+    try {
+        return await call("config/history", request, { signal });
+    } catch (failure) {
+        if (!hasReason(failure, "CONFIG_NOT_FOUND")) throw failure;
+        return { versions: [], more: false, newest_version: "0" };
+    }
+}
+
+/**
+ * @param {string} namespace
+ * @param {Key} key
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Head>}
+ */
+export async function loadHead(namespace, key, signal) {
+    const { gray, newest_version: newest } = await loadHistory({ namespace, key, limit: 1 }, signal);
+    return { ...(await loadVersion(namespace, key, gray?.version ?? newest, signal)), newest, canary: Boolean(gray) };
+}
+
+/**
+ * @param {unknown} failure
+ * @param {string} reason
+ */
+export function hasReason(failure, reason) {
+    return failure instanceof ApiError && failure.reason === reason;
+}
+
+/**
+ * The author of a version. Anybody can state any author, so the authenticated principal is shown too.
+ * @param {{author: string, principal: string}} entry
+ */
+export function authorOf({ author, principal }) {
+    const both = author && principal && principal !== "anonymous" && author !== principal;
+    return html`<bdi>${author || principal || "anonymous"}</bdi>
+        ${both ? html`<small>(signed in as ${principal})</small>` : nothing}`;
+}
+
+/** @param {Record<string, string>} labels */
+export function labelLines(labels) {
+    return Object.entries(labels)
+        .map(([name, value]) => `${name}=${value}`)
+        .sort();
+}
+
+/**
+ * @param {string} text one NAME=VALUE on each line
+ * @returns {Record<string, string>}
+ */
+export function parseLabels(text) {
+    const pairs = text.split("\n").filter((line) => line.trim());
+    return Object.fromEntries(
+        pairs.map((line) => line.split(/=(.*)/s)).map(([name, value]) => [name.trim(), value ?? ""]),
+    );
+}
+
+/**
+ * Whether two contents would be published as the same version.
+ * @param {Content} a
+ * @param {Content} b
+ */
+export function sameContent(a, b) {
+    const labels = [a, b].map((content) => labelLines(content.labels).join("\n"));
+    return a.text === b.text && a.format === b.format && a.description === b.description && labels[0] === labels[1];
+}
+
+/**
+ * Waits before a request that follows typing, so that only the last keystroke causes one.
+ * @param {AbortSignal} signal
+ */
+export async function afterTyping(signal) {
+    await new Promise((resolve) => setTimeout(resolve, 200));
+    signal.throwIfAborted();
+}

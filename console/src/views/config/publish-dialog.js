@@ -1,0 +1,234 @@
+// The review before a publication: the diff, the reason, the audience, and the merge with a concurrent change.
+import { html, nothing } from "lit";
+import { call } from "../../core/api.js";
+import { toBase64 } from "../../core/bytes.js";
+import { count } from "../../core/format.js";
+import { route } from "../../core/router.js";
+import { openDialog } from "../../ui/dialog.js";
+import { notice } from "../../ui/parts.js";
+import { toast } from "../../ui/toast.js";
+import { ABSENT, hasReason, headOf, loadHead, pathOf, sameContent, template, typeOf } from "./entry.js";
+import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
+import { findConflicts, firstMarker, mergeContent } from "./merge.js";
+
+/** @typedef {import("./drafts.js").Draft} Draft */
+/** @typedef {import("./entry.js").Key} Key */
+
+/** The dialog offers a choice for this many conflicts at a time. */
+const CONFLICTS_SHOWN = 10;
+
+/**
+ * Shows the diff of a new text, asks for a reason, and publishes it in the current namespace.
+ * @param {{key: Key, text: string, base?: Api<"ConfigEntry">, reason?: string}} change `base` is the version that was
+ *     edited, with its content; it is omitted for a new entry
+ * @returns {Promise<string | undefined>} the new version; undefined if the user cancelled
+ */
+export async function reviewAndPublish({ key, text, base, reason }) {
+    const head = base ? headOf(base) : ABSENT;
+    const draft = { base: head, content: { ...(base ? head : template(key)), text } };
+    return (await reviewDraft(key, draft, { reason }))?.version;
+}
+
+/**
+ * @param {Key} key
+ * @param {Draft} draft
+ * @param {{reason?: string, onChange?: (draft: Draft) => void}} options `onChange` receives the draft after each merge
+ * @returns {Promise<{version: string, canary: boolean} | undefined>}
+ */
+export function reviewDraft(key, draft, options) {
+    return new Review(key, draft, options).open();
+}
+
+/** The state of one dialog. Every write names the version that its diff was shown against. */
+class Review {
+    #namespace = route.value.namespace;
+    #key;
+    #draft;
+    #options;
+    #startCanary = false;
+    #update = () => {};
+    /**
+     * The draft as it was before the last merge.
+     * @type {Draft | undefined}
+     */
+    #unmerged;
+
+    /**
+     * @param {Key} key
+     * @param {Draft} draft
+     * @param {{reason?: string, onChange?: (draft: Draft) => void}} options
+     */
+    constructor(key, draft, options) {
+        this.#key = key;
+        this.#draft = draft;
+        this.#options = options;
+    }
+
+    async open() {
+        // If this read fails, the compare-and-set of the write still detects a concurrent change.
+        await this.#rebase().catch(() => undefined);
+        const confirm = () =>
+            this.#draft.base.canary ? "Update canary release" : this.#startCanary ? "Start canary release" : "Publish";
+        return openDialog({
+            title: `Publish ${pathOf(this.#key)}`,
+            wide: true,
+            get confirm() {
+                return confirm();
+            },
+            body: (update) => {
+                this.#update = update;
+                return this.#body();
+            },
+            submit: (values) => this.#submit(values),
+        });
+    }
+
+    /** Moves the draft onto the entry's current version, and merges the changes made since its base. */
+    async #rebase() {
+        const head = await loadHead(this.#namespace, this.#key);
+        const { base, content } = this.#draft;
+        const moved = head.version !== base.version;
+        if (moved) this.#unmerged = this.#draft;
+        this.#setDraft({
+            base: head,
+            content: moved && head.version !== "0" ? mergeContent(base, content, head) : content,
+        });
+    }
+
+    /** @param {Draft} draft */
+    #setDraft(draft) {
+        this.#draft = draft;
+        this.#options.onChange?.(draft);
+        this.#update();
+    }
+
+    /** @param {FormData} values */
+    async #submit(values) {
+        const { base, content } = this.#draft;
+        const marker = firstMarker(content.text);
+        if (marker) throw new Error(`Resolve the conflict at line ${marker} first, here or in the editor.`);
+        const { description, labels } = content;
+        const draft = {
+            key: this.#key,
+            type: typeOf(content.format),
+            content: toBase64(content.text),
+            description,
+            labels,
+            expected_version: base.newest,
+        };
+        const request = { namespace: this.#namespace, ...attribution(values) };
+        try {
+            if (base.canary || this.#startCanary) {
+                const rule = base.canary ? undefined : ruleOf(values);
+                const { version } = await call("config/start-gray", {
+                    ...request,
+                    draft,
+                    rule,
+                    expected_gray_version: base.canary ? base.version : "0",
+                });
+                toast(`Version ${version} is now the canary version.`);
+                return { version, canary: true };
+            }
+            const [{ version, changed }] = (await call("config/publish", { ...request, drafts: [draft] })).outcomes;
+            toast(changed ? `Published version ${version}.` : `Version ${version} already has this content.`);
+            return { version, canary: false };
+        } catch (failure) {
+            if (!hasReason(failure, "VERSION_CONFLICT") && !hasReason(failure, "GRAY_ACTIVE")) throw failure;
+            await this.#rebase();
+            throw new Error(
+                "Nothing was published, because the entry has just changed. Review the changes above, and publish again.",
+                { cause: failure },
+            );
+        }
+    }
+
+    #body() {
+        const { base, content } = this.#draft;
+        const conflicts = findConflicts(content.text);
+        const label = base.version === "0" ? "New entry" : `Changes to version ${base.version}`;
+        return html`${this.#concurrentChange(conflicts.length)}
+        ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
+        ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
+        ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
+        ${reasonFields(this.#options.reason)} ${this.#audience()}`;
+    }
+
+    /** @param {number} conflicts */
+    #concurrentChange(conflicts) {
+        if (!this.#unmerged) return nothing;
+        const { base: head } = this.#draft;
+        const { base, content } = this.#unmerged;
+        if (head.version === "0")
+            return notice("warning", "The entry was deleted while you were editing. Publishing creates it again.");
+        const outcome = conflicts
+            ? `The changes overlap in ${count(conflicts, "place")}. Choose what to keep.`
+            : "The result below is merged from both changes.";
+        const event =
+            Number(head.version) < Number(base.version)
+                ? html`<strong>The canary release was aborted while you were editing.</strong>`
+                : html`<strong
+                          ><bdi>${head.author}</bdi> published version ${head.version} while you were editing</strong
+                      >${head.reason ? html`: “<bdi>${head.reason}</bdi>”` : nothing}.`;
+        return html`${notice("warning", html`${event} ${outcome}`)}
+            <div class="grid config-sides">
+                ${contentDiff("Your change", base, content)}${contentDiff("Their change", base, head)}
+            </div>`;
+    }
+
+    /** @param {import("./merge.js").Conflict} conflict */
+    #conflict({ start, end, line, mine, theirs }) {
+        const { base, content } = this.#draft;
+        /** @type {(label: string, kept: string) => unknown} */
+        const choice = (label, kept) => {
+            const keep = () =>
+                this.#setDraft({
+                    base,
+                    content: { ...content, text: content.text.slice(0, start) + kept + content.text.slice(end) },
+                });
+            return html`<button type="button" class="small" @click=${keep}>${label}</button>`;
+        };
+        /** @type {(label: string, text: string) => unknown} */
+        const side = (label, text) =>
+            html`<div>
+                <small>${label}</small>${text ? html`<pre>${text}</pre>` : html`<p class="muted">Lines removed</p>`}
+            </div>`;
+        return html`<div class="card config-conflict" role="group" aria-label="Conflict at line ${line}">
+            <div class="card-header">
+                <h3>Conflict at line ${line}</h3>
+                <div class="row">
+                    ${choice("Keep mine", mine)}${choice("Keep theirs", theirs)}${choice("Keep both", mine + theirs)}
+                </div>
+            </div>
+            <div class="card-body grid">${side("Yours", mine)}${side("Theirs", theirs)}</div>
+        </div>`;
+    }
+
+    #audience() {
+        const { base } = this.#draft;
+        if (base.canary)
+            return notice(
+                "info",
+                `A canary release is active. This change replaces version ${base.version} for its subscribers only.`,
+            );
+        /** @type {(label: string, canary: boolean) => unknown} */
+        const option = (label, canary) => {
+            const select = () => {
+                this.#startCanary = canary;
+                this.#update();
+            };
+            return html`<label class="check"
+                ><input
+                    type="radio"
+                    name="audience"
+                    .checked=${this.#startCanary === canary}
+                    @change=${select}
+                />${label}</label
+            >`;
+        };
+        return html`<fieldset>
+                <legend>Publish to</legend>
+                ${option("All subscribers", false)}${option("Some subscribers first (canary release)", true)}
+            </fieldset>
+            ${this.#startCanary ? ruleFields() : nothing}`;
+    }
+}

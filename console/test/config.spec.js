@@ -1,0 +1,240 @@
+import { readFile } from "node:fs/promises";
+import {
+    base64,
+    call,
+    expect,
+    expectAccessible,
+    HOSTILE,
+    setEditorText,
+    spawnCli,
+    test as base,
+    text,
+    tokenFor,
+} from "./support/fixtures.js";
+
+const key = { group: "shop", name: "limits.yaml" };
+const entry = "shop/limits.yaml";
+
+const test = base.extend({
+    /** Publishes as another user would. */
+    publish: ({ namespace }, use) =>
+        use((content, comment = "", draft = {}) => {
+            const drafts = [{ key, type: "CONFIG_TYPE_YAML", content: base64(content), ...draft }];
+            return call("config/publish", { namespace, drafts, author: "other-team", comment });
+        }),
+    stored: ({ namespace }, use) => use(async () => text((await call("config/get", { namespace, key })).entry.content)),
+});
+
+const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+const link = (scope, name) => scope.getByRole("link", { name, exact: true });
+
+async function confirm(page, name, reason) {
+    await page.getByRole("dialog").getByLabel("Reason").fill(reason);
+    await button(page.getByRole("dialog"), name).click();
+}
+
+test("an entry is created, checked against its schema, and published with a diff and a reason", async ({
+    page,
+    open,
+    namespace,
+    stored,
+}) => {
+    const schema = base64('{"properties": {"max": {"maximum": 100}}}');
+    await call("config/set-schema", { namespace, group: "shop", schema });
+    await open("config");
+    await link(page, "New entry").click();
+    await page.getByLabel("Group").fill("shop");
+    await page.getByLabel("Name", { exact: true }).fill("limits.yaml");
+    await button(page, "Continue").click();
+
+    const editor = page.locator("store-editor");
+    const problems = page.getByRole("list", { name: "Problems" });
+    await setEditorText(editor, "a: 1\nb: [");
+    await expect(problems).toContainText("well-formed yaml");
+    await setEditorText(editor, "a: 1\nmax: 500\n");
+    await expect(problems).toContainText(/Line 2, column 1\s*must have a maximum value of 100/);
+    await expectAccessible(page);
+    await page.reload();
+    await expect(editor).toContainText("max: 500");
+    await setEditorText(editor, "a: 1\nmax: 50\n");
+    await expect(page.getByText("Valid", { exact: true })).toBeVisible();
+
+    await button(page, "Review and publish").click();
+    await expect(page.getByRole("dialog").locator(".added")).toHaveCount(2);
+    await button(page, "Publish").click();
+    await expect(page.getByLabel("Reason")).toBeFocused();
+    await confirm(page, "Publish", "first limits");
+    await expect(page.locator(".facts")).toContainText("first limits");
+    expect(await stored()).toBe("a: 1\nmax: 50\n");
+    await link(page, "Schema").click();
+    await expect(page.locator("store-config-schema")).toContainText("Schema of the group shop");
+});
+
+test("a publishing conflict shows both changes and loses neither", async ({ page, open, publish, stored }) => {
+    await publish("a: 1\nb: 1\nc: 1\n");
+    await open("config", { entry, tab: "edit" });
+    await setEditorText(page.locator("store-editor"), "a: 2\nb: 1\nc: 1\n");
+    await link(page.getByRole("main"), "Configuration").click();
+    await page.getByRole("note").getByRole("link", { name: entry }).click();
+    await button(page, "Review and publish").click();
+    const dialog = page.getByRole("dialog");
+    await expect(dialog).toContainText("Changes to version 1");
+
+    await publish("a: 1\nb: 1\nc: 3\n", "raise c", { description: "their description" });
+    await confirm(page, "Publish", "raise a");
+    await expect(dialog).toContainText("other-team published version 2");
+    await expect(dialog.getByRole("group", { name: "Your change" })).toContainText("a: 2");
+    await expect(dialog.getByRole("group", { name: "Their change" })).toContainText("c: 3");
+    expect(await stored()).toBe("a: 1\nb: 1\nc: 3\n");
+
+    await publish("a: 9\nb: 4\nc: 3\n", "raise a and b", { description: "their description" });
+    await button(dialog, "Publish").click();
+    const conflict = dialog.getByRole("group", { name: "Conflict at line 1" });
+    await expect(conflict).toContainText(/Yours\s*a: 2.*Theirs\s*a: 9/s);
+    await expectAccessible(page);
+    await button(dialog, "Publish").click();
+    await expect(dialog.getByRole("alert")).toContainText("Resolve the conflict at line 1");
+    await button(conflict, "Keep mine").click();
+    await button(dialog, "Publish").click();
+    await expect(page.getByText("Published version 4.")).toBeVisible();
+    expect(await stored()).toBe("a: 2\nb: 4\nc: 3\n");
+    await expect(page.locator(".config-facts")).toContainText("their description");
+});
+
+test("history compares any two versions, rolls back, and restores a deleted entry", async ({
+    page,
+    open,
+    publish,
+    stored,
+}) => {
+    for (const max of [1, 2]) await publish(`max: ${max}\n`, `reason ${max}`);
+    await open("config", { entry, tab: "history" });
+    await expect(page.getByRole("row", { name: /Version 2/ })).toContainText(/reason 2\s*other-team/);
+    await publish("max: 3\n");
+    await expect(page.locator("store-diff")).toContainText("From version 2 to version 3");
+    await page.getByRole("combobox", { name: "From" }).selectOption("1");
+    await expect(page.locator("store-diff .removed")).toContainText("max: 1");
+    await expectAccessible(page);
+
+    await button(page, "Roll back to version 1").click();
+    await expect(page.getByRole("dialog").locator(".added")).toContainText("max: 1");
+    await confirm(page, "Roll back", "too much");
+    await expect(page.getByRole("row", { name: /Version 4/ })).toContainText("Rollback to 1");
+    expect(await stored()).toBe("max: 1\n");
+
+    await button(page, "Delete").click();
+    await confirm(page, "Delete", "unused");
+    await expect(page.getByRole("row", { name: /Version 5/ })).toContainText("Deletion");
+    await expect(stored()).rejects.toThrow("CONFIG_NOT_FOUND");
+    await button(page, "Restore version 2").click();
+    await confirm(page, "Restore", "still used");
+    await expect(page.getByRole("row", { name: /Version 6/ })).toContainText("Current");
+    expect(await stored()).toBe("max: 2\n");
+});
+
+test("a canary release reaches a real subscriber, and is aborted or promoted", async ({
+    page,
+    open,
+    namespace,
+    publish,
+    stored,
+}) => {
+    await publish("max: 1\n");
+    const subscriber = spawnCli("config", "watch", entry, "-n", namespace, "--as", "shop-1", "--as-label", "zone=b");
+    const row = page.getByRole("row", { name: /shop-1/ });
+    const start = async (content, labels) => {
+        await link(page, "Edit").click();
+        await setEditorText(page.locator("store-config-edit store-editor"), content);
+        await button(page, "Review and publish").click();
+        await page.getByLabel("Some subscribers first").check();
+        await page.getByRole("dialog").getByLabel("Labels").fill(labels);
+        await confirm(page, "Start canary release", "try it");
+    };
+    try {
+        await open("config", { entry });
+        await start("max: 2\n", "zone=b");
+        await expect(row).toContainText(/Version 2\s*Canary\s*Up to date/);
+        await expectAccessible(page);
+        await button(page, "Abort").click();
+        await confirm(page, "Abort release", "errors");
+        await expect(row).toContainText(/Version 1\s*Up to date/);
+
+        await start("max: 3\n", "zone=a");
+        await expect(page.getByText("1 of 1 up to date, 0 on the canary version")).toBeVisible();
+        await button(page, "Change rule").click();
+        await page.getByLabel("Labels").fill("zone=c");
+        await confirm(page, "Change rule", "another zone");
+        await expect(page.locator(".facts")).toContainText("zone=c");
+        await button(page, "Promote").click();
+        await confirm(page, "Promote", "no errors");
+        await expect(row).toContainText(/Version 3\s*Up to date/);
+        expect(await stored()).toBe("max: 3\n");
+    } finally {
+        subscriber.kill();
+    }
+});
+
+test("a reader of one group finds hostile text as text, and is offered no change", async ({
+    page,
+    open,
+    namespace,
+    publish,
+}) => {
+    await publish("a: 1\n");
+    await publish(`a: 1\nb: "${HOSTILE}"\n`, HOSTILE, { description: HOSTILE, labels: { tag: HOSTILE } });
+    await publish(`b: "${HOSTILE}"`, "", { key: { group: "bank", name: "secret.yaml" } });
+    const grant = {
+        namespace,
+        kind: "ACCESS_KIND_CONFIGURATION",
+        actions: ["ACCESS_ACTION_READ"],
+        names: { prefix: base64("shop/") },
+    };
+    await call("access/change-role", { name: namespace, create: true, add_grants: [grant] });
+    await open("config", {}, { token: await tokenFor(namespace) });
+    const main = page.getByRole("main");
+
+    await expect(page.getByRole("navigation", { name: "Entries" }).getByRole("link")).toHaveText(["limits.yaml"]);
+    await expect(link(page, "New entry")).toHaveCount(0);
+    await page.getByLabel("Search in contents").fill("<IMG");
+    await expect(main).toContainText("1 line in 1 entry");
+    await page.getByRole("link", { name: /onerror/ }).click();
+    await expect(page.locator("store-editor")).toContainText(HOSTILE);
+    await expect(page.locator(".facts")).toContainText(`tag=${HOSTILE}`);
+    await expectAccessible(page);
+    await link(page, "History").click();
+    await expect(page.getByRole("row", { name: /Version 2/ })).toContainText(HOSTILE);
+    await expect(main.getByText(/^(Edit|Delete|Roll back)$/)).toHaveCount(0);
+
+    await page.evaluate(
+        (hash) => (location.hash = hash),
+        `#/config?ns=${namespace}&entry=shop/${encodeURIComponent(HOSTILE)}`,
+    );
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText(HOSTILE);
+    await expect(main.getByRole("alert")).toContainText("expected");
+});
+
+test("the largest content keeps its byte order mark, CRLF and control characters through an edit", async ({
+    page,
+    open,
+    publish,
+    stored,
+}) => {
+    const content = `\ufeffé😀\u0001\rstray\r\n${`${"x".repeat(98)}\r\n`.repeat(9830)}`;
+    await publish(content, "", { type: "CONFIG_TYPE_TEXT" });
+    await open("config", { entry, tab: "edit" });
+    await page.getByRole("textbox", { name: "Content" }).focus();
+    await page.keyboard.press("ControlOrMeta+End");
+    await page.keyboard.type("z\n");
+    await page
+        .locator("input[type=file]")
+        .setInputFiles({ name: "logo.png", mimeType: "image/png", buffer: Buffer.from([0x89, 0xff]) });
+    await expect(page.getByRole("alert")).toContainText("logo.png is not UTF-8 text");
+    await button(page, "Review and publish").click();
+    await confirm(page, "Publish", "one more line");
+
+    const download = page.waitForEvent("download");
+    await button(page, "Download").click();
+    const expected = `${content}z\r\n`;
+    expect((await stored()) === expected).toBe(true);
+    expect((await readFile(await (await download).path())).equals(Buffer.from(expected))).toBe(true);
+});
