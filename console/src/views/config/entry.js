@@ -2,7 +2,7 @@
 import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
 import { toText } from "../../core/bytes.js";
-import { href } from "../../core/router.js";
+import { href, route } from "../../core/router.js";
 
 /** @typedef {{group: string, name: string}} Key */
 /** @typedef {keyof typeof FORMATS} Format */
@@ -56,7 +56,9 @@ export function keyOf(path) {
  * @param {import("../../core/router.js").Params} [params]
  */
 export function entryHref(key, params = {}) {
-    return href("config", { entry: pathOf(key), ...params });
+    // The tree keeps its filter while the user moves between entries.
+    const { q, deleted } = route.value.view === "config" ? route.value.params : {};
+    return href("config", { entry: pathOf(key), q, deleted, ...params });
 }
 
 /** @param {Api<"ConfigType">} type */

@@ -17,6 +17,9 @@ import { findConflicts, firstMarker, mergeContent } from "./merge.js";
 /** The dialog offers a choice for this many conflicts at a time. */
 const CONFLICTS_SHOWN = 10;
 
+/** The dialog opens after this long even if the node has not responded. */
+const FIRST_READ_MS = 5000;
+
 /**
  * Shows the diff of a new text, asks for a reason, and publishes it in the current namespace.
  * @param {{key: Key, text: string, base?: Api<"ConfigEntry">, reason?: string}} change `base` is the version that was
@@ -66,7 +69,7 @@ class Review {
 
     async open() {
         // If this read fails, the compare-and-set of the write still detects a concurrent change.
-        await this.#rebase().catch(() => undefined);
+        await this.#rebase(AbortSignal.timeout(FIRST_READ_MS)).catch(() => undefined);
         const confirm = () =>
             this.#draft.base.canary ? "Update canary release" : this.#startCanary ? "Start canary release" : "Publish";
         return openDialog({
@@ -83,9 +86,12 @@ class Review {
         });
     }
 
-    /** Moves the draft onto the entry's current version, and merges the changes made since its base. */
-    async #rebase() {
-        const head = await loadHead(this.#namespace, this.#key);
+    /**
+     * Moves the draft onto the entry's current version, and merges the changes made since its base.
+     * @param {AbortSignal} [signal]
+     */
+    async #rebase(signal) {
+        const head = await loadHead(this.#namespace, this.#key, signal);
         const { base, content } = this.#draft;
         const moved = head.version !== base.version;
         if (moved) this.#unmerged = this.#draft;

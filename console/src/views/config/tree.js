@@ -121,18 +121,14 @@ class GroupNode extends View {
     /** @param {Api<"ConfigSummary">} summary */
     #link({ entry, gray_version: canary }) {
         const key = /** @type {import("./entry.js").Key} */ (entry?.key);
-        const { q, deleted, entry: selected } = this.params;
+        const selected = this.params.entry;
         const state = entry?.deleted
             ? badge("error", "Deleted")
             : canary === "0"
               ? nothing
               : badge("warning", "Canary");
         return html`<li>
-            <a
-                href=${entryHref(key, { q, deleted })}
-                title=${key.name}
-                aria-current=${selected === pathOf(key) ? "page" : "false"}
-            >
+            <a href=${entryHref(key)} title=${key.name} aria-current=${selected === pathOf(key) ? "page" : "false"}>
                 <span class="truncate grow">${key.name}</span
                 >${findDraft(this.namespace, key) ? badge("info", "Draft") : state}
             </a>
