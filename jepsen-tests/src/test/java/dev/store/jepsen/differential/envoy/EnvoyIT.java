@@ -13,6 +13,8 @@ import dev.store.api.v1.XdsClientKind;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.differential.FuzzSettings;
+import dev.store.jepsen.proxy.Backend;
+import dev.store.jepsen.proxy.RawHttp;
 import io.grpc.StatusRuntimeException;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.IOException;

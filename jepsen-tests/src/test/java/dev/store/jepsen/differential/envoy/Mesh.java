@@ -16,6 +16,8 @@ import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.jepsen.cluster.Cluster;
+import dev.store.jepsen.proxy.Backend;
+import dev.store.jepsen.proxy.RawHttp;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;

@@ -11,6 +11,7 @@ import dev.store.api.discovery.ServiceInstance;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.jepsen.cluster.Await;
+import dev.store.jepsen.proxy.RawHttp;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.store.jepsen.differential.envoy;
+package dev.store.jepsen.proxy;
 
 import dev.store.jepsen.cluster.Await;
 import java.io.BufferedReader;
@@ -17,15 +17,15 @@ import javax.net.ServerSocketFactory;
  * An HTTP instance on loopback. Its responses name its port in the header {@code instance}, and the path that it got in {@code path}.
  * A request can ask it to close the connection ({@code x-hang-up}), to fail ({@code x-status}) or to wait ({@code x-wait-seconds}).
  */
-final class Backend implements AutoCloseable {
+public final class Backend implements AutoCloseable {
     private final ServerSocket socket;
     private final List<RawHttp.Head> requests = new CopyOnWriteArrayList<>();
 
-    Backend() {
+    public Backend() {
         this(ServerSocketFactory.getDefault());
     }
 
-    Backend(ServerSocketFactory sockets) {
+    public Backend(ServerSocketFactory sockets) {
         try {
             socket = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
@@ -34,12 +34,12 @@ final class Backend implements AutoCloseable {
         inBackground(this::accept);
     }
 
-    int port() {
+    public int port() {
         return socket.getLocalPort();
     }
 
     /** The requests so far that have the header {@code x-record} with this value. */
-    List<RawHttp.Head> recorded(String value) {
+    public List<RawHttp.Head> recorded(String value) {
         return requests.stream()
                 .filter(request -> request.header("x-record").equals(value))
                 .toList();

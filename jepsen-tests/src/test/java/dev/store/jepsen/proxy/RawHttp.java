@@ -1,4 +1,4 @@
-package dev.store.jepsen.differential.envoy;
+package dev.store.jepsen.proxy;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,20 +11,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A minimal HTTP/1 client that sends paths and hosts exactly as given, which the JDK's client refuses to do. */
-final class RawHttp {
+public final class RawHttp {
     /**
      * The head of a request or a response.
      *
      * @param line the request line or the status line
      * @param headers by lower-case name
      */
-    record Head(String line, Map<String, String> headers) {
-        int status() {
+    public record Head(String line, Map<String, String> headers) {
+        public int status() {
             return Integer.parseInt(line.split(" ", -1)[1]);
         }
 
         /** Empty if the header is absent. */
-        String header(String name) {
+        public String header(String name) {
             return headers.getOrDefault(name, "");
         }
     }
@@ -34,7 +34,7 @@ final class RawHttp {
     private RawHttp() {}
 
     /** Sends a request to a loopback port, and reads the head of the response. Its status is 0 if the connection fails. */
-    static Head send(int port, String requestLine, Map<String, String> headers, byte[] body) {
+    public static Head send(int port, String requestLine, Map<String, String> headers, byte[] body) {
         StringBuilder head = new StringBuilder(requestLine + "\r\ncontent-length: " + body.length + "\r\n");
         headers.forEach(
                 (name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
@@ -46,6 +46,15 @@ final class RawHttp {
         } catch (IOException e) {
             return new Head("HTTP/1.1 0 " + e, Map.of());
         }
+    }
+
+    /** Sends a GET with a host and further headers, which are given as names and values in turn. */
+    public static Head get(int port, String host, String path, String... headers) {
+        Map<String, String> all = new TreeMap<>(Map.of("host", host));
+        for (int i = 0; i < headers.length; i += 2) {
+            all.put(headers[i], headers[i + 1]);
+        }
+        return send(port, "GET " + path + " HTTP/1.1", all, new byte[0]);
     }
 
     static BufferedReader reader(Socket socket) throws IOException {
