@@ -1,5 +1,12 @@
 package dev.store.server.service.traffic;
 
+import dev.store.server.core.traffic.CallerRules;
+import java.util.Comparator;
+import dev.store.api.v1.Encryption;
+import dev.store.api.v1.Port;
+import dev.store.server.core.traffic.PortProtocols;
+import java.util.stream.Stream;
+import dev.store.api.v1.TrafficDecision;
 import dev.store.api.traffic.NearestZone;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.traffic.TrafficShares;
@@ -70,9 +77,10 @@ final class Destinations {
         int weight = target.getWeight();
         TrafficDestination.Builder destination = TrafficDestination.newBuilder()
                 .setService(name)
-                .setSubset(subset)
+                .setSubset(subset).setPort(target.getPort())
                 .setWeight((int) Math.round((double) weight * TrafficShares.WHOLE / FlatRoute.TOTAL_WEIGHT));
-        VisibleService seen = services.apply(name);
+        if (target.hasTls()) { destination.setTls(target.getTls()); }
+VisibleService seen = services.apply(name);
         ResolvedService service = seen.service();
         if (seen.hidden()) {
             notes.add("the instances of " + name + " are not shown, because that needs read permission on the service");
@@ -82,9 +90,9 @@ final class Destinations {
             notes.add("service " + name + " has no instances" + (weight > 0 ? FAIL : ""));
             return destination.build();
         }
-        List<InstanceState> serving = serving(service, target.getSubset());
+        List<InstanceState> serving = serving(service, target.getSubset()).stream().filter(one -> target.getPort().isEmpty() || ports(one.getInstance(), target).findAny().isPresent()).toList();
         if (serving.isEmpty()) {
-            notes.add("no instance of " + name(name, subset) + " gets calls" + (weight > 0 ? FAIL : ""));
+            notes.add("no instance of " + name(name, subset) + (target.getPort().isEmpty() ? "" : " with a port named " + target.getPort()) + " gets calls" + (weight > 0 ? FAIL : ""));
         }
         if (service.isProtected()) {
             notes.add("too many instances of " + name
@@ -94,10 +102,10 @@ final class Destinations {
                 .map(InstanceState::getInstance)
                 .filter(instance -> !HostAddress.isUsable(instance.getAddress()))
                 .limit(MAX_LISTED)
-                .forEach(instance -> notes.add(describe(instance)
+                .forEach(instance -> notes.add(describe(instance, target)
                         + " gets no calls from proxies: its address is neither a host name nor an IP address"));
         List<InstanceState> near = near(service, serving);
-        near.stream().limit(MAX_LISTED).forEach(one -> destination.addInstances(describe(one.getInstance())));
+        near.stream().limit(MAX_LISTED).forEach(one -> destination.addInstances(describe(one.getInstance(), target)));
         if (near.size() > MAX_LISTED) {
             notes.add(name(name, subset) + " has " + near.size() + " instances, of which " + MAX_LISTED + " are shown");
         }
@@ -108,7 +116,34 @@ final class Destinations {
         return destination.build();
     }
 
-    private List<InstanceState> serving(ResolvedService service, String subset) {
+    /**
+ * Decides on a call as the instances of a target do.
+ *
+ * @param rules the policy of the target's service
+ * @param call has the path as the route forwards it
+ * @return empty if the policy has no authorization
+ */
+Optional<TrafficDecision> authorize(TrafficTarget target, @Nullable TrafficPolicy rules, RouteExplainer.ExplainedCall call, Set<String> notes) {
+if (rules == null || !rules.hasAuthorization()) { return Optional.empty(); }
+ResolvedService service = services.apply(target.getService()).service();
+List<List<Port>> ports = service == null ? List.of() : service.instances().stream().map(one -> ports(one.getInstance(), target).toList()).toList();
+String identity = call.request().getFrom();
+if (target.hasTls()) {
+notes.add("callers present no certificate to " + target.getService() + ", because the target has its own tls");
+identity = "";
+} else if (rules.getTls().getMode() == Encryption.ENCRYPTION_PERMISSIVE && ports.stream().anyMatch(own -> own.stream().noneMatch(PortProtocols::isEncrypted))) {
+notes.add("callers present no certificate to " + target.getService() + " until every instance has an https or grpcs port, or tls.mode is mutual");
+identity = "";
+}
+Set<String> protocols = ports.stream().flatMap(own -> own.stream().limit(1)).map(PortProtocols::of).collect(Collectors.toSet());
+return Optional.of(protocols.equals(Set.of("tcp")) ? CallerRules.decideConnection(rules, identity) : CallerRules.decide(rules, identity, call.method(), call.path()));
+}
+
+private TrafficPolicy policyOf(String service) {
+return service.equals(policy.getService()) ? policy : resolved.followed().getOrDefault(service, TrafficPolicy.getDefaultInstance());
+}
+
+private List<InstanceState> serving(ResolvedService service, String subset) {
         Optional<TrafficSubset> wanted = TrafficShares.subset(
                 resolved.followed().getOrDefault(FlatRoute.subsetDefiner(subset), policy),
                 FlatRoute.subsetName(subset));
@@ -135,9 +170,14 @@ final class Destinations {
                         service.policy().getZoneMinHealthy());
     }
 
-    private static String describe(Instance instance) {
-        String port =
-                instance.getPortsCount() == 0 ? "" : ":" + instance.getPorts(0).getNumber();
+    /** The ports of an instance that a target can use. */
+private static Stream<Port> ports(Instance instance, TrafficTarget target) {
+return instance.getPortsList().stream().filter(port -> target.getPort().isEmpty() || port.getName().equals(target.getPort()));
+}
+
+private String describe(Instance instance, TrafficTarget target) {
+boolean encrypted = target.hasTls() || policyOf(target.getService()).getTls().getMode() == Encryption.ENCRYPTION_MUTUAL;
+String port = ports(instance, target).min(Comparator.comparing(each -> PortProtocols.isEncrypted(each) != encrypted)).map(each -> ":" + each.getNumber()).orElse("");
         String address =
                 instance.getAddress().indexOf(':') < 0 ? instance.getAddress() : "[" + instance.getAddress() + "]";
         return instance.getNode() + "/" + instance.getId() + " at " + address + port;

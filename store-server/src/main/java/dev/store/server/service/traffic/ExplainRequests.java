@@ -21,7 +21,7 @@ final class ExplainRequests {
         text("path", path);
         text("host", request.getHost());
         text("method", request.getMethod());
-        text("zone", request.getZone());
+        text("zone", request.getZone()); text("from", request.getFrom());
         request.getHeadersMap().forEach((name, value) -> {
             text("headers", name);
             text("headers." + name, value);

@@ -1,5 +1,8 @@
 package dev.store.server.service.traffic;
 
+import dev.store.api.traffic.RequestPaths;
+import dev.store.api.v1.TrafficDestination;
+import dev.store.api.v1.TrafficTarget;
 import com.google.protobuf.ByteString;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.traffic.TrafficCall;
@@ -72,7 +75,12 @@ final class RouteExplainer {
             return request.getHost();
         }
 
-        /** The {@code Host} header that a proxy would get. */
+        /** This call as a route forwards it. */
+ExplainedCall forwardedBy(FlatRoute route) {
+return new ExplainedCall(request.toBuilder().setPath(route.change().apply(RequestPaths.normalize(path().split("\\?", 2)[0]))).build());
+}
+
+/** The {@code Host} header that a proxy would get. */
         String authority() {
             return host().isEmpty() ? Objects.requireNonNullElse(header("host"), request.getService()) : host();
         }
@@ -105,8 +113,8 @@ final class RouteExplainer {
             TrafficVersion version = policies.policyFor(client, caller.namespace(), service);
             return service.equals(policy.getService()) ? policy : version == null ? null : version.getPolicy();
         };
-        ResolvedPolicy resolved =
-                new ResolvedPolicy(policy, other -> isReadable.test(other) ? lookup.apply(other) : null);
+        Function<String, @Nullable TrafficPolicy> visible = service -> service.equals(policy.getService()) || isReadable.test(service) ? lookup.apply(service) : null;
+ResolvedPolicy resolved = new ResolvedPolicy(policy, visible);
         Destinations destinations = new Destinations(
                 resolved,
                 policy,
@@ -117,14 +125,15 @@ final class RouteExplainer {
         if (policy.hasTls()) {
             notes.add(encryption(policy));
         }
-        notes.addAll(PolicyWarnings.of(policy));
+        if (policy.hasAuthorization()) { notes.add("authorization: applied only by instances with a sidecar or an xDS-enabled gRPC server"); }
+notes.addAll(PolicyWarnings.of(policy));
         notes.addAll(resolved.notes());
         if (request.getPath().isEmpty()) {
             destinations.notesOfAll(notes);
             return response.addAllNotes(notes);
         }
         ExplainedCall call = new ExplainedCall(request);
-        route(policy, resolved, call, destinations, response, notes);
+        FlatRoute route = route(policy, resolved, call, destinations, response, notes); authorize(route, call, visible, destinations, response, notes);
         String reached = hosts(caller.namespace(), policy.getService(), lookup)
                 .find(call.authority(), request.getPath().split("\\?", 2)[0]);
         if (policy.getService().equals(reached)) {
@@ -139,7 +148,21 @@ final class RouteExplainer {
         return response.addAllNotes(notes);
     }
 
-    private static void route(
+    /** Adds the decision of each destination, and that of the called service's own instances. */
+private static void authorize(FlatRoute route, ExplainedCall call, Function<String, @Nullable TrafficPolicy> policies, Destinations destinations, TrafficExplainResponse.Builder response, Set<String> notes) {
+String service = call.request().getService();
+for (int i = 0; i < response.getDestinationsCount(); i++) {
+TrafficTarget target = route.action().getTargets(i);
+destinations.authorize(target, policies.apply(target.getService()), call.forwardedBy(route), notes).ifPresent(response.getDestinationsBuilder(i)::setAuthorization);
+}
+response.getDestinationsList().stream().filter(destination -> destination.getService().equals(service) && destination.hasAuthorization()).map(TrafficDestination::getAuthorization).findFirst()
+.or(() -> destinations.authorize(TrafficTarget.newBuilder().setService(service).build(), policies.apply(service), call, notes)).ifPresent(response::setAuthorization);
+if (response.hasAuthorization() && response.getDestinationsList().stream().anyMatch(destination -> !destination.getService().equals(service))) {
+notes.add("the authorization of " + service + " does not cover the calls that its routes send to other services");
+}
+}
+
+private static FlatRoute route(
             TrafficPolicy policy,
             ResolvedPolicy resolved,
             ExplainedCall call,
@@ -165,7 +188,7 @@ final class RouteExplainer {
         notesOf(route, notes);
         if (rules.hasRateLimit() || rules.hasFault()) {
             notes.add("rateLimit and fault: not applied by the Java client");
-        }
+        } return route;
     }
 
     /** The hosts of a proxy that routes to the whole namespace. */
@@ -236,7 +259,7 @@ final class RouteExplainer {
         boolean rewrites = !route.hasRedirect()
                 && (!flat.change().isNone() || !route.getRewrite().getHost().isEmpty());
         String changes = Stream.of(
-                        rewrites ? "rewrite" : "",
+                        rewrites ? "rewrite" : "", route.getTargetsList().stream().anyMatch(TrafficTarget::hasTls) ? "tls of a target" : "", route.getRules().getIdleTimeoutMs() > 0 ? "idleTimeout" : "",
                         route.getRequestHeaders().getSerializedSize() > 0 ? "requestHeaders" : "",
                         route.getResponseHeaders().getSerializedSize() > 0 ? "responseHeaders" : "")
                 .filter(name -> !name.isEmpty())

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.resource;
 
+import dev.store.server.core.traffic.PortProtocols;
 import com.google.protobuf.Any;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
@@ -74,7 +75,7 @@ public final class ClusterBuilder {
             cluster.setTransportSocket(TransportSocketBuilder.upstream(name, serviceState.policy(), nodeInfo, http2));
         } else if (verified != null && nodeInfo.isProxy()) {
             cluster.setTransportSocket(TransportSocketBuilder.verified(verified, nodeInfo, http2));
-        } else if (ports.stream().anyMatch(PortSelector::isEncrypted)) {
+        } else if (ports.stream().anyMatch(PortProtocols::isEncrypted)) {
             cluster.addTransportSocketMatches(TransportSocketBuilder.forTlsOnlyPorts(http2));
         }
         ResolvedService service = serviceState.service();

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.resource;
 
+import dev.store.server.core.traffic.PortProtocols;
 import com.google.protobuf.UInt32Value;
 import dev.store.api.traffic.TrafficShares;
 import dev.store.api.v1.Balancing;
@@ -93,7 +94,7 @@ final class EndpointBuilder {
                 long given = roundRobin || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();
                 int weight = (int) Math.max(1, given * MAX_WEIGHT / maxWeight);
                 LbEndpoint.Builder endpoint = endpoint(address, port, weight);
-                if (nodeInfo.isProxy() && !name.isEncrypted() && PortSelector.isEncrypted(port)) {
+                if (nodeInfo.isProxy() && !name.isEncrypted() && PortProtocols.isEncrypted(port)) {
                     endpoint.setMetadata(TransportSocketBuilder.TLS_ONLY_ENDPOINT);
                 }
                 LocalityKey localityKey =

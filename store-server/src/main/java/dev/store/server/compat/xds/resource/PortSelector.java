@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.resource;
 
+import dev.store.server.core.traffic.PortProtocols;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
@@ -45,12 +46,12 @@ final class PortSelector {
 
     private static boolean differs(Instance instance, boolean encrypted) {
         Port grpc = find(instance, "", true, encrypted);
-        return grpc != null && kind(grpc).startsWith("grpc") && !grpc.equals(find(instance, "", false, encrypted));
+        return grpc != null && PortProtocols.of(grpc).startsWith("grpc") && !grpc.equals(find(instance, "", false, encrypted));
     }
 
     private static @Nullable Port find(Instance instance, String name, boolean grpc, boolean encrypted) {
-        Predicate<Port> secured = port -> isEncrypted(port) == encrypted;
-        Predicate<Port> hasProtocol = port -> !grpc || kind(port).startsWith("grpc");
+        Predicate<Port> secured = port -> PortProtocols.isEncrypted(port) == encrypted;
+        Predicate<Port> hasProtocol = port -> !grpc || PortProtocols.of(port).startsWith("grpc");
         // A port without a declared protocol may be the right one. A TLS-only port never works for a plaintext call.
         List<Predicate<Port>> preferences =
                 List.of(secured.and(hasProtocol), encrypted ? hasProtocol : secured, port -> true);
@@ -65,16 +66,7 @@ final class PortSelector {
     }
 
     static boolean isHttp2(Port port) {
-        return HTTP2.contains(kind(port));
+        return HTTP2.contains(PortProtocols.of(port));
     }
 
-    /** Whether a port was registered as TLS-only. */
-    static boolean isEncrypted(Port port) {
-        return kind(port).equals("grpcs") || kind(port).equals("https");
-    }
-
-    /** The protocol of a port, or else its name, because some interfaces can register only a name. */
-    static String kind(Port port) {
-        return port.getProtocol().isEmpty() ? port.getName() : port.getProtocol();
-    }
 }

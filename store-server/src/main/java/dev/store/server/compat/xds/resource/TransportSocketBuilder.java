@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.resource;
 
+import dev.store.server.core.traffic.PortProtocols;
 import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
@@ -84,7 +85,7 @@ public final class TransportSocketBuilder {
                 && !service.instances().isEmpty()
                 && service.instances().stream().allMatch(state -> {
                     Port port = PortSelector.of(state.getInstance(), name.port(), nodeInfo, true);
-                    return port != null && PortSelector.isEncrypted(port);
+                    return port != null && PortProtocols.isEncrypted(port);
                 });
     }
 
@@ -107,7 +108,7 @@ public final class TransportSocketBuilder {
                         .toList();
         return nodeInfo.certified()
                 && !registered.isEmpty()
-                && registered.stream().allMatch(PortSelector::isEncrypted);
+                && registered.stream().allMatch(PortProtocols::isEncrypted);
     }
 
     /** The names of which an instance's certificate must have at least one. */
