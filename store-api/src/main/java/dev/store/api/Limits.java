@@ -272,6 +272,12 @@ public final class Limits {
     /** Most local ports of a proxy that lead to TCP services. */
     public static final int XDS_TCP_PORTS = 256;
 
+    /** Access logs of a proxy. */
+    public static final int XDS_ACCESS_LOGS = 4;
+
+    /** Bytes of a file path or an address in the telemetry options of a proxy. */
+    public static final int XDS_TELEMETRY_BYTES = 1_024;
+
     /** Most bytes of the id and labels by which canary releases of traffic policies select a caller. */
     public static final int TRAFFIC_CALLER_BYTES = 1_024;
 

@@ -63,10 +63,15 @@ final class ExplainOptions {
             description = "IP address of the caller, for canary releases.")
     String address = "";
 
-    @Option(names = "--from", paramLabel = "NAME", order = 9, description = "Name in the certificate of the calling service or gateway, for authorization. Default: no certificate.")
-String from = "";
+    @Option(
+            names = "--from",
+            paramLabel = "NAME",
+            order = 9,
+            description =
+                    "Name in the certificate of the calling service or gateway, for authorization. Default: no certificate.")
+    String from = "";
 
-ConfigInstance caller() {
+    ConfigInstance caller() {
         return ConfigInstance.newBuilder()
                 .setId(instance)
                 .putAllLabels(labels)

@@ -1,6 +1,5 @@
 package dev.store.cli.traffic;
 
-import java.util.stream.Stream;
 import dev.store.api.v1.TrafficDecision;
 import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficStep;
@@ -8,6 +7,7 @@ import dev.store.cli.command.Context;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Formats the evaluated routes and the destinations of an explained request, as text and as JSON. */
 final class RoutingText {
@@ -33,27 +33,42 @@ final class RoutingText {
                         one.getInstancesCount() == 0 ? "none" : String.join(", ", one.getInstancesList()));
             }
             text.append(
-                    table.render(context.terminal().out() ? context.terminal().columns() : 0, true)); }
-destinations.stream().flatMap(RoutingText::details).distinct().forEach(line -> text.append(line).append('\n'));
-}
+                    table.render(context.terminal().out() ? context.terminal().columns() : 0, true));
+        }
+        destinations.stream().flatMap(RoutingText::details).distinct().forEach(line -> text.append(line)
+                .append('\n'));
+    }
 
-private static Stream<String> details(TrafficDestination destination) {
-Stream.Builder<String> lines = Stream.builder();
-String service = destination.getService();
-if (!destination.getPort().isEmpty()) { lines.add("port of " + service + ": " + destination.getPort()); }
-if (destination.hasTls()) { lines.add("tls to " + service + ": server name " + destination.getTls().getServerName() + ", CA " + destination.getTls().getCa()); }
-if (destination.hasAuthorization()) {
-TrafficDecision decision = destination.getAuthorization();
-String denial = decision.getEnforced() ? "denied" : "would be denied (observe mode)";
-lines.add("authorization of " + service + ": " + (decision.getAllowed() ? "allowed by " + decision.getRule() : denial) + ": " + decision.getReason());
-}
-return lines.build();
-}
+    private static Stream<String> details(TrafficDestination destination) {
+        Stream.Builder<String> lines = Stream.builder();
+        String service = destination.getService();
+        if (!destination.getPort().isEmpty()) {
+            lines.add("port of " + service + ": " + destination.getPort());
+        }
+        if (destination.hasTls()) {
+            lines.add("tls to " + service + ": server name "
+                    + destination.getTls().getServerName() + ", CA "
+                    + destination.getTls().getCa());
+        }
+        if (destination.hasAuthorization()) {
+            TrafficDecision decision = destination.getAuthorization();
+            String denial = decision.getEnforced() ? "denied" : "would be denied (observe mode)";
+            lines.add("authorization of " + service + ": "
+                    + (decision.getAllowed() ? "allowed by " + decision.getRule() : denial) + ": "
+                    + decision.getReason());
+        }
+        return lines.build();
+    }
 
-/** Writes the field {@code authorization} into the current JSON object. */
-static void authorization(Json json, TrafficDecision decision) {
-json.object("authorization").field("allowed", decision.getAllowed()).field("enforced", decision.getEnforced()).field("rule", decision.getRule()).field("reason", decision.getReason()).endObject();
-}
+    /** Writes the field {@code authorization} into the current JSON object. */
+    static void authorization(Json json, TrafficDecision decision) {
+        json.object("authorization")
+                .field("allowed", decision.getAllowed())
+                .field("enforced", decision.getEnforced())
+                .field("rule", decision.getRule())
+                .field("reason", decision.getReason())
+                .endObject();
+    }
 
     /** Writes the fields {@code steps} and {@code destinations} into the current JSON object. */
     static void fields(Json json, List<TrafficStep> steps, List<TrafficDestination> destinations) {
@@ -74,9 +89,16 @@ json.object("authorization").field("allowed", decision.getAllowed()).field("enfo
                     .array("instances");
             one.getInstancesList().forEach(json::element);
             json.endArray().field("port", one.getPort());
-if (one.hasTls()) { json.object("tls").field("server_name", one.getTls().getServerName()).field("ca", one.getTls().getCa()).endObject(); }
-if (one.hasAuthorization()) { authorization(json, one.getAuthorization()); }
-json.endObject();
+            if (one.hasTls()) {
+                json.object("tls")
+                        .field("server_name", one.getTls().getServerName())
+                        .field("ca", one.getTls().getCa())
+                        .endObject();
+            }
+            if (one.hasAuthorization()) {
+                authorization(json, one.getAuthorization());
+            }
+            json.endObject();
         }
         json.endArray();
     }

@@ -18,8 +18,10 @@ final class RulesText {
         if (rules.getTimeoutMs() > 0) {
             parts.add("timeout " + Text.duration(rules.getTimeoutMs()));
         }
-        if (rules.getIdleTimeoutMs() > 0) { parts.add("idle timeout " + Text.duration(rules.getIdleTimeoutMs())); }
-if (rules.hasRetry()) {
+        if (rules.getIdleTimeoutMs() > 0) {
+            parts.add("idle timeout " + Text.duration(rules.getIdleTimeoutMs()));
+        }
+        if (rules.hasRetry()) {
             TrafficRetry retry = rules.getRetry();
             parts.add(retry.getAttempts() + " attempts"
                     + (retry.getOnCount() == 0 ? "" : " on " + String.join(" or ", retry.getOnList()))
@@ -46,7 +48,10 @@ if (rules.hasRetry()) {
     static Json fields(Json json, TrafficRules rules) {
         if (rules.getTimeoutMs() > 0) {
             json.field("timeout_ms", rules.getTimeoutMs());
-        } if (rules.hasIdleTimeoutMs()) { json.field("idle_timeout_ms", rules.getIdleTimeoutMs()); }
+        }
+        if (rules.hasIdleTimeoutMs()) {
+            json.field("idle_timeout_ms", rules.getIdleTimeoutMs());
+        }
         if (rules.hasRetry()) {
             TrafficRetry retry = rules.getRetry();
             json.object("retry").field("attempts", retry.getAttempts()).array("on");

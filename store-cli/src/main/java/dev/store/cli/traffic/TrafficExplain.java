@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "  store traffic explain payments /shop.Payments/Pay --method POST --header x-canary=yes",
             "  store traffic explain payments /pay -f changed.yaml      with an unpublished policy",
             "  store traffic explain payments /pay --from shop          may shop make this call?",
-"  store traffic explain --gateway edge /pay                through a gateway"
+            "  store traffic explain --gateway edge /pay                through a gateway"
         })
 final class TrafficExplain extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service to call.")
@@ -64,7 +64,8 @@ final class TrafficExplain extends CallCommand {
                 .setPath(path)
                 .setMethod(call.method)
                 .setHost(call.host)
-                .setZone(call.zone).setFrom(call.from)
+                .setZone(call.zone)
+                .setFrom(call.from)
                 .setCaller(call.caller())
                 .putAllHeaders(call.headers);
         if (call.file != null) {
@@ -101,8 +102,10 @@ final class TrafficExplain extends CallCommand {
                 .field("route", response.getRoute())
                 .field("proxy_service", response.getProxyService());
         RoutingText.fields(json, response.getStepsList(), response.getDestinationsList());
-        if (response.hasAuthorization()) { RoutingText.authorization(json, response.getAuthorization()); }
-RulesText.fields(json.object("rules"), response.getRules()).endObject();
+        if (response.hasAuthorization()) {
+            RoutingText.authorization(json, response.getAuthorization());
+        }
+        RulesText.fields(json.object("rules"), response.getRules()).endObject();
         json.array("notes");
         response.getNotesList().forEach(json::element);
         return json.endArray().endObject().take();

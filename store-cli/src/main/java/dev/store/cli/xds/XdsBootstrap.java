@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code store xds bootstrap} command: print the xDS bootstrap file for a gRPC application or for Envoy. */
@@ -175,6 +176,9 @@ final class XdsBootstrap extends CallCommand {
             description = "For Envoy: run this gateway (see `store gateway`) instead of a sidecar.")
     String gateway = "";
 
+    @Mixin
+    final TelemetryFlags telemetry = new TelemetryFlags();
+
     XdsBootstrap(Context context) {
         super(context);
     }
@@ -183,7 +187,8 @@ final class XdsBootstrap extends CallCommand {
     protected int run(BlockingClient grpcClient) throws IOException {
         Map<String, String> security = cluster.config(context.environment()).variables();
         boolean firstIsServed = !apps.isEmpty() && serves.isEmpty() && !services.isEmpty();
-        XdsBootstrapRequest request = XdsBootstrapRequest.newBuilder()
+        XdsBootstrapRequest request = telemetry
+                .newRequest()
                 .setType(client.type)
                 .setNode(node.isEmpty() ? context.environment().getOrDefault("HOSTNAME", "app") : node)
                 .setNamespace(namespace())
@@ -209,9 +214,13 @@ final class XdsBootstrap extends CallCommand {
                 .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
         String file = grpcClient.unary(XdsMethods.bootstrap(), request).getText();
-        if ((!tcp.isEmpty() && !file.contains("\"tcp\"")) || (!apps.isEmpty() && !file.contains("\"apps\""))) {
+        if (!telemetry.areIn(file)
+                || (!gateway.isEmpty() && !file.contains("\"gateway\""))
+                || (!tcp.isEmpty() && !file.contains("\"tcp\""))
+                || (!apps.isEmpty() && !file.contains("\"apps\""))) {
             throw new StoreException(
-                    ErrorCode.NOT_READY, "this member does not support --app and --tcp; finish the upgrade");
+                    ErrorCode.NOT_READY,
+                    "this member does not support gateways, sidecars or proxy telemetry; finish the upgrade");
         }
         context.print(file);
         printNotes(request, file, security);
@@ -219,6 +228,11 @@ final class XdsBootstrap extends CallCommand {
     }
 
     private void printNotes(XdsBootstrapRequest request, String file, Map<String, String> security) {
+        if (client == Client.envoy && services.size() == 1 && apps.isEmpty()) {
+            context.err()
+                    .println("note: this proxy only calls " + services.get(0)
+                            + ". To make it that service's sidecar, with an inbound listener, add --app PORT.");
+        }
         if (request.getAppsCount() > 0 && request.getCertFile().isEmpty()) {
             context.err()
                     .println(

@@ -93,7 +93,9 @@ final class XdsClients extends CallCommand {
     }
 
     private static void sidecar(Json json, XdsClient client) {
-        json.field("serves", client.getServes()).array("inbound");
+        json.field("metrics", client.getMetrics())
+                .field("serves", client.getServes())
+                .array("inbound");
         client.getInboundList().forEach(json::element);
         json.endArray().array("warnings");
         client.getWarningsList().forEach(json::element);

@@ -63,8 +63,11 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
         List<XdsClient> clients = registry.all().stream()
                 .filter(stream -> request.getNode().isEmpty()
                         || stream.description().getNode().equals(request.getNode()))
+                .filter(stream -> !request.getWithMetrics()
+                        || !stream.description().getMetrics().isEmpty())
                 .sorted(Comparator.comparing(stream -> stream.description().getNode()))
-                .map(AdsStream::describe)
+                .map(stream ->
+                        request.getWithMetrics() && !request.getRefused() ? stream.description() : stream.describe())
                 .filter(client -> !request.getRefused() || hasNack(client))
                 .limit(limit + 1L)
                 .toList();

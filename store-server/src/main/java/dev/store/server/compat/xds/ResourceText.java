@@ -12,6 +12,7 @@ import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.Cors;
 import dev.store.server.compat.xds.v3.DownstreamTlsContext;
+import dev.store.server.compat.xds.v3.FileAccessLog;
 import dev.store.server.compat.xds.v3.HTTPFault;
 import dev.store.server.compat.xds.v3.HeaderMutation;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
@@ -22,6 +23,8 @@ import dev.store.server.compat.xds.v3.LeastRequest;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.LocalRateLimit;
 import dev.store.server.compat.xds.v3.NetworkRbac;
+import dev.store.server.compat.xds.v3.OpenTelemetryAccessLogConfig;
+import dev.store.server.compat.xds.v3.OpenTelemetryConfig;
 import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
 import dev.store.server.compat.xds.v3.Random;
 import dev.store.server.compat.xds.v3.RingHash;
@@ -29,6 +32,7 @@ import dev.store.server.compat.xds.v3.RoundRobin;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.compat.xds.v3.Secret;
+import dev.store.server.compat.xds.v3.StdoutAccessLog;
 import dev.store.server.compat.xds.v3.TcpProxy;
 import dev.store.server.compat.xds.v3.TlsInspector;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
@@ -52,6 +56,10 @@ public final class ResourceText {
                             HttpRbac.RBAC.getDescriptor(),
                             NetworkRbac.RBAC.getDescriptor(),
                             TcpProxy.getDescriptor(),
+                            FileAccessLog.getDescriptor(),
+                            StdoutAccessLog.getDescriptor(),
+                            OpenTelemetryAccessLogConfig.getDescriptor(),
+                            OpenTelemetryConfig.getDescriptor(),
                             TlsInspector.getDescriptor(),
                             PreviousHostsPredicate.getDescriptor(),
                             HTTPFault.getDescriptor(),

@@ -16,6 +16,7 @@ import dev.store.server.compat.xds.stream.NackMetrics;
 import dev.store.server.compat.xds.stream.RecordFreshness;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
 import dev.store.server.compat.xds.stream.XdsContext;
+import dev.store.server.compat.xds.telemetry.ProxyScrapeTargets;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.gateway.GatewayCertificates;
 import dev.store.server.core.gateway.GatewayView;
@@ -102,6 +103,7 @@ public final class XdsModule implements ServerModule {
                 .add(new AdsService(context, serverContext.threads().watches()))
                 .add(reports);
         addAdministration(serverContext, ports);
+        ports.http().add(new ProxyScrapeTargets());
     }
 
     /** Adds the service behind {@code store xds}, and the peer service that it calls on the other members. */

@@ -168,16 +168,24 @@ public final class CallerRules {
                 .build();
     }
 
-/** Decides on a connection as the sidecar of a TCP application does. The parameters are those of {@link #decide}. */
-public static TrafficDecision decideConnection(TrafficPolicy policy, String identity) {
-if (identity.isEmpty()) { return withoutCertificate(policy); }
-TrafficDecision.Builder decision = TrafficDecision.newBuilder().setEnforced(isEnforced(policy));
-return of(policy).stream().filter(rule -> rule.appliesToTcp() && rule.allowsCaller(identity)).findFirst()
-.map(rule -> decision.setAllowed(true).setRule(rule.name).setReason(identity + " may connect"))
-.orElseGet(() -> decision.setReason("no rule without methods and paths lists " + identity)).build();
-}
+    /** Decides on a connection as the sidecar of a TCP application does. The parameters are those of {@link #decide}. */
+    public static TrafficDecision decideConnection(TrafficPolicy policy, String identity) {
+        if (identity.isEmpty()) {
+            return withoutCertificate(policy);
+        }
+        TrafficDecision.Builder decision = TrafficDecision.newBuilder().setEnforced(isEnforced(policy));
+        return of(policy).stream()
+                .filter(rule -> rule.appliesToTcp() && rule.allowsCaller(identity))
+                .findFirst()
+                .map(rule -> decision.setAllowed(true).setRule(rule.name).setReason(identity + " may connect"))
+                .orElseGet(() -> decision.setReason("no rule without methods and paths lists " + identity))
+                .build();
+    }
 
-private static TrafficDecision withoutCertificate(TrafficPolicy policy) {
-return TrafficDecision.newBuilder().setReason("the caller has no certificate").setEnforced(isEnforced(policy) || policy.getTls().getMode() == Encryption.ENCRYPTION_MUTUAL).build();
-}
+    private static TrafficDecision withoutCertificate(TrafficPolicy policy) {
+        return TrafficDecision.newBuilder()
+                .setReason("the caller has no certificate")
+                .setEnforced(isEnforced(policy) || policy.getTls().getMode() == Encryption.ENCRYPTION_MUTUAL)
+                .build();
+    }
 }

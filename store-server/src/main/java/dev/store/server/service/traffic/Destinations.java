@@ -1,32 +1,32 @@
 package dev.store.server.service.traffic;
 
-import dev.store.server.core.traffic.CallerRules;
-import java.util.Comparator;
-import dev.store.api.v1.Encryption;
-import dev.store.api.v1.Port;
-import dev.store.server.core.traffic.PortProtocols;
-import java.util.stream.Stream;
-import dev.store.api.v1.TrafficDecision;
 import dev.store.api.traffic.NearestZone;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.traffic.TrafficShares;
+import dev.store.api.v1.Encryption;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.TrafficDecision;
 import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.CallerRules;
 import dev.store.server.core.traffic.FlatRoute;
+import dev.store.server.core.traffic.PortProtocols;
 import dev.store.server.core.traffic.ResolvedPolicy;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the instances that the targets of a policy currently resolve to. */
@@ -77,10 +77,13 @@ final class Destinations {
         int weight = target.getWeight();
         TrafficDestination.Builder destination = TrafficDestination.newBuilder()
                 .setService(name)
-                .setSubset(subset).setPort(target.getPort())
+                .setSubset(subset)
+                .setPort(target.getPort())
                 .setWeight((int) Math.round((double) weight * TrafficShares.WHOLE / FlatRoute.TOTAL_WEIGHT));
-        if (target.hasTls()) { destination.setTls(target.getTls()); }
-VisibleService seen = services.apply(name);
+        if (target.hasTls()) {
+            destination.setTls(target.getTls());
+        }
+        VisibleService seen = services.apply(name);
         ResolvedService service = seen.service();
         if (seen.hidden()) {
             notes.add("the instances of " + name + " are not shown, because that needs read permission on the service");
@@ -90,9 +93,14 @@ VisibleService seen = services.apply(name);
             notes.add("service " + name + " has no instances" + (weight > 0 ? FAIL : ""));
             return destination.build();
         }
-        List<InstanceState> serving = serving(service, target.getSubset()).stream().filter(one -> target.getPort().isEmpty() || ports(one.getInstance(), target).findAny().isPresent()).toList();
+        List<InstanceState> serving = serving(service, target.getSubset()).stream()
+                .filter(one -> target.getPort().isEmpty()
+                        || ports(one.getInstance(), target).findAny().isPresent())
+                .toList();
         if (serving.isEmpty()) {
-            notes.add("no instance of " + name(name, subset) + (target.getPort().isEmpty() ? "" : " with a port named " + target.getPort()) + " gets calls" + (weight > 0 ? FAIL : ""));
+            notes.add("no instance of " + name(name, subset)
+                    + (target.getPort().isEmpty() ? "" : " with a port named " + target.getPort()) + " gets calls"
+                    + (weight > 0 ? FAIL : ""));
         }
         if (service.isProtected()) {
             notes.add("too many instances of " + name
@@ -117,33 +125,51 @@ VisibleService seen = services.apply(name);
     }
 
     /**
- * Decides on a call as the instances of a target do.
- *
- * @param rules the policy of the target's service
- * @param call has the path as the route forwards it
- * @return empty if the policy has no authorization
- */
-Optional<TrafficDecision> authorize(TrafficTarget target, @Nullable TrafficPolicy rules, RouteExplainer.ExplainedCall call, Set<String> notes) {
-if (rules == null || !rules.hasAuthorization()) { return Optional.empty(); }
-ResolvedService service = services.apply(target.getService()).service();
-List<List<Port>> ports = service == null ? List.of() : service.instances().stream().map(one -> ports(one.getInstance(), target).toList()).toList();
-String identity = call.request().getFrom();
-if (target.hasTls()) {
-notes.add("callers present no certificate to " + target.getService() + ", because the target has its own tls");
-identity = "";
-} else if (rules.getTls().getMode() == Encryption.ENCRYPTION_PERMISSIVE && ports.stream().anyMatch(own -> own.stream().noneMatch(PortProtocols::isEncrypted))) {
-notes.add("callers present no certificate to " + target.getService() + " until every instance has an https or grpcs port, or tls.mode is mutual");
-identity = "";
-}
-Set<String> protocols = ports.stream().flatMap(own -> own.stream().limit(1)).map(PortProtocols::of).collect(Collectors.toSet());
-return Optional.of(protocols.equals(Set.of("tcp")) ? CallerRules.decideConnection(rules, identity) : CallerRules.decide(rules, identity, call.method(), call.path()));
-}
+     * Decides on a call as the instances of a target do.
+     *
+     * @param rules the policy of the target's service
+     * @param call has the path as the route forwards it
+     * @return empty if the policy has no authorization
+     */
+    Optional<TrafficDecision> authorize(
+            TrafficTarget target, @Nullable TrafficPolicy rules, RouteExplainer.ExplainedCall call, Set<String> notes) {
+        if (rules == null || !rules.hasAuthorization()) {
+            return Optional.empty();
+        }
+        ResolvedService service = services.apply(target.getService()).service();
+        List<List<Port>> ports = service == null
+                ? List.of()
+                : service.instances().stream()
+                        .map(one -> ports(one.getInstance(), target).toList())
+                        .toList();
+        String identity = call.request().getFrom();
+        if (target.hasTls()) {
+            notes.add("callers present no certificate to " + target.getService()
+                    + ", because the target has its own tls");
+            identity = "";
+        } else if (rules.getTls().getMode() == Encryption.ENCRYPTION_PERMISSIVE
+                && ports.stream().anyMatch(own -> own.stream().noneMatch(PortProtocols::isEncrypted))) {
+            notes.add("callers present no certificate to " + target.getService()
+                    + " until every instance has an https or grpcs port, or tls.mode is mutual");
+            identity = "";
+        }
+        Set<String> protocols = ports.stream()
+                .flatMap(own -> own.stream().limit(1))
+                .map(PortProtocols::of)
+                .collect(Collectors.toSet());
+        return Optional.of(
+                protocols.equals(Set.of("tcp"))
+                        ? CallerRules.decideConnection(rules, identity)
+                        : CallerRules.decide(rules, identity, call.method(), call.path()));
+    }
 
-private TrafficPolicy policyOf(String service) {
-return service.equals(policy.getService()) ? policy : resolved.followed().getOrDefault(service, TrafficPolicy.getDefaultInstance());
-}
+    private TrafficPolicy policyOf(String service) {
+        return service.equals(policy.getService())
+                ? policy
+                : resolved.followed().getOrDefault(service, TrafficPolicy.getDefaultInstance());
+    }
 
-private List<InstanceState> serving(ResolvedService service, String subset) {
+    private List<InstanceState> serving(ResolvedService service, String subset) {
         Optional<TrafficSubset> wanted = TrafficShares.subset(
                 resolved.followed().getOrDefault(FlatRoute.subsetDefiner(subset), policy),
                 FlatRoute.subsetName(subset));
@@ -171,13 +197,18 @@ private List<InstanceState> serving(ResolvedService service, String subset) {
     }
 
     /** The ports of an instance that a target can use. */
-private static Stream<Port> ports(Instance instance, TrafficTarget target) {
-return instance.getPortsList().stream().filter(port -> target.getPort().isEmpty() || port.getName().equals(target.getPort()));
-}
+    private static Stream<Port> ports(Instance instance, TrafficTarget target) {
+        return instance.getPortsList().stream()
+                .filter(port -> target.getPort().isEmpty() || port.getName().equals(target.getPort()));
+    }
 
-private String describe(Instance instance, TrafficTarget target) {
-boolean encrypted = target.hasTls() || policyOf(target.getService()).getTls().getMode() == Encryption.ENCRYPTION_MUTUAL;
-String port = ports(instance, target).min(Comparator.comparing(each -> PortProtocols.isEncrypted(each) != encrypted)).map(each -> ":" + each.getNumber()).orElse("");
+    private String describe(Instance instance, TrafficTarget target) {
+        boolean encrypted =
+                target.hasTls() || policyOf(target.getService()).getTls().getMode() == Encryption.ENCRYPTION_MUTUAL;
+        String port = ports(instance, target)
+                .min(Comparator.comparing(each -> PortProtocols.isEncrypted(each) != encrypted))
+                .map(each -> ":" + each.getNumber())
+                .orElse("");
         String address =
                 instance.getAddress().indexOf(':') < 0 ? instance.getAddress() : "[" + instance.getAddress() + "]";
         return instance.getNode() + "/" + instance.getId() + " at " + address + port;

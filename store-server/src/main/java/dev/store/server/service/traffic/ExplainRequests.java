@@ -21,7 +21,8 @@ final class ExplainRequests {
         text("path", path);
         text("host", request.getHost());
         text("method", request.getMethod());
-        text("zone", request.getZone()); text("from", request.getFrom());
+        text("zone", request.getZone());
+        text("from", request.getFrom());
         request.getHeadersMap().forEach((name, value) -> {
             text("headers", name);
             text("headers." + name, value);

@@ -1,14 +1,13 @@
 package dev.store.server.service.traffic;
 
-import dev.store.api.traffic.RequestPaths;
-import dev.store.api.v1.TrafficDestination;
-import dev.store.api.v1.TrafficTarget;
 import com.google.protobuf.ByteString;
+import dev.store.api.traffic.RequestPaths;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.traffic.TrafficCall;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.Encryption;
+import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGrpc;
@@ -16,6 +15,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficStep;
+import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
@@ -76,11 +76,13 @@ final class RouteExplainer {
         }
 
         /** This call as a route forwards it. */
-ExplainedCall forwardedBy(FlatRoute route) {
-return new ExplainedCall(request.toBuilder().setPath(route.change().apply(RequestPaths.normalize(path().split("\\?", 2)[0]))).build());
-}
+        ExplainedCall forwardedBy(FlatRoute route) {
+            return new ExplainedCall(request.toBuilder()
+                    .setPath(route.change().apply(RequestPaths.normalize(path().split("\\?", 2)[0])))
+                    .build());
+        }
 
-/** The {@code Host} header that a proxy would get. */
+        /** The {@code Host} header that a proxy would get. */
         String authority() {
             return host().isEmpty() ? Objects.requireNonNullElse(header("host"), request.getService()) : host();
         }
@@ -113,8 +115,9 @@ return new ExplainedCall(request.toBuilder().setPath(route.change().apply(Reques
             TrafficVersion version = policies.policyFor(client, caller.namespace(), service);
             return service.equals(policy.getService()) ? policy : version == null ? null : version.getPolicy();
         };
-        Function<String, @Nullable TrafficPolicy> visible = service -> service.equals(policy.getService()) || isReadable.test(service) ? lookup.apply(service) : null;
-ResolvedPolicy resolved = new ResolvedPolicy(policy, visible);
+        Function<String, @Nullable TrafficPolicy> visible = service ->
+                service.equals(policy.getService()) || isReadable.test(service) ? lookup.apply(service) : null;
+        ResolvedPolicy resolved = new ResolvedPolicy(policy, visible);
         Destinations destinations = new Destinations(
                 resolved,
                 policy,
@@ -125,15 +128,18 @@ ResolvedPolicy resolved = new ResolvedPolicy(policy, visible);
         if (policy.hasTls()) {
             notes.add(encryption(policy));
         }
-        if (policy.hasAuthorization()) { notes.add("authorization: applied only by instances with a sidecar or an xDS-enabled gRPC server"); }
-notes.addAll(PolicyWarnings.of(policy));
+        if (policy.hasAuthorization()) {
+            notes.add("authorization: applied only by instances with a sidecar or an xDS-enabled gRPC server");
+        }
+        notes.addAll(PolicyWarnings.of(policy));
         notes.addAll(resolved.notes());
         if (request.getPath().isEmpty()) {
             destinations.notesOfAll(notes);
             return response.addAllNotes(notes);
         }
         ExplainedCall call = new ExplainedCall(request);
-        FlatRoute route = route(policy, resolved, call, destinations, response, notes); authorize(route, call, visible, destinations, response, notes);
+        FlatRoute route = route(policy, resolved, call, destinations, response, notes);
+        authorize(route, call, visible, destinations, response, notes);
         String reached = hosts(caller.namespace(), policy.getService(), lookup)
                 .find(call.authority(), request.getPath().split("\\?", 2)[0]);
         if (policy.getService().equals(reached)) {
@@ -149,20 +155,36 @@ notes.addAll(PolicyWarnings.of(policy));
     }
 
     /** Adds the decision of each destination, and that of the called service's own instances. */
-private static void authorize(FlatRoute route, ExplainedCall call, Function<String, @Nullable TrafficPolicy> policies, Destinations destinations, TrafficExplainResponse.Builder response, Set<String> notes) {
-String service = call.request().getService();
-for (int i = 0; i < response.getDestinationsCount(); i++) {
-TrafficTarget target = route.action().getTargets(i);
-destinations.authorize(target, policies.apply(target.getService()), call.forwardedBy(route), notes).ifPresent(response.getDestinationsBuilder(i)::setAuthorization);
-}
-response.getDestinationsList().stream().filter(destination -> destination.getService().equals(service) && destination.hasAuthorization()).map(TrafficDestination::getAuthorization).findFirst()
-.or(() -> destinations.authorize(TrafficTarget.newBuilder().setService(service).build(), policies.apply(service), call, notes)).ifPresent(response::setAuthorization);
-if (response.hasAuthorization() && response.getDestinationsList().stream().anyMatch(destination -> !destination.getService().equals(service))) {
-notes.add("the authorization of " + service + " does not cover the calls that its routes send to other services");
-}
-}
+    private static void authorize(
+            FlatRoute route,
+            ExplainedCall call,
+            Function<String, @Nullable TrafficPolicy> policies,
+            Destinations destinations,
+            TrafficExplainResponse.Builder response,
+            Set<String> notes) {
+        String service = call.request().getService();
+        for (int i = 0; i < response.getDestinationsCount(); i++) {
+            TrafficTarget target = route.action().getTargets(i);
+            destinations
+                    .authorize(target, policies.apply(target.getService()), call.forwardedBy(route), notes)
+                    .ifPresent(response.getDestinationsBuilder(i)::setAuthorization);
+        }
+        response.getDestinationsList().stream()
+                .filter(destination -> destination.getService().equals(service) && destination.hasAuthorization())
+                .map(TrafficDestination::getAuthorization)
+                .findFirst()
+                .or(() -> destinations.authorize(
+                        TrafficTarget.newBuilder().setService(service).build(), policies.apply(service), call, notes))
+                .ifPresent(response::setAuthorization);
+        if (response.hasAuthorization()
+                && response.getDestinationsList().stream()
+                        .anyMatch(destination -> !destination.getService().equals(service))) {
+            notes.add("the authorization of " + service
+                    + " does not cover the calls that its routes send to other services");
+        }
+    }
 
-private static FlatRoute route(
+    private static FlatRoute route(
             TrafficPolicy policy,
             ResolvedPolicy resolved,
             ExplainedCall call,
@@ -188,7 +210,8 @@ private static FlatRoute route(
         notesOf(route, notes);
         if (rules.hasRateLimit() || rules.hasFault()) {
             notes.add("rateLimit and fault: not applied by the Java client");
-        } return route;
+        }
+        return route;
     }
 
     /** The hosts of a proxy that routes to the whole namespace. */
@@ -259,7 +282,9 @@ private static FlatRoute route(
         boolean rewrites = !route.hasRedirect()
                 && (!flat.change().isNone() || !route.getRewrite().getHost().isEmpty());
         String changes = Stream.of(
-                        rewrites ? "rewrite" : "", route.getTargetsList().stream().anyMatch(TrafficTarget::hasTls) ? "tls of a target" : "", route.getRules().getIdleTimeoutMs() > 0 ? "idleTimeout" : "",
+                        rewrites ? "rewrite" : "",
+                        route.getTargetsList().stream().anyMatch(TrafficTarget::hasTls) ? "tls of a target" : "",
+                        route.getRules().getIdleTimeoutMs() > 0 ? "idleTimeout" : "",
                         route.getRequestHeaders().getSerializedSize() > 0 ? "requestHeaders" : "",
                         route.getResponseHeaders().getSerializedSize() > 0 ? "responseHeaders" : "")
                 .filter(name -> !name.isEmpty())

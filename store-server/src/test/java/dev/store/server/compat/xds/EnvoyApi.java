@@ -34,7 +34,8 @@ final class EnvoyApi {
                     () -> "Envoy has no " + storeMessages.getFullName());
         }
         try {
-            return (Descriptor) Class.forName("io.envoyproxy." + storeMessages.getFullName())
+            String name = storeMessages.getFullName();
+            return (Descriptor) Class.forName((name.startsWith("opentelemetry.") ? "io." : "io.envoyproxy.") + name)
                     .getMethod("getDescriptor")
                     .invoke(null);
         } catch (ReflectiveOperationException e) {

@@ -1,19 +1,15 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.XdsBootstrapRequest;
+import dev.store.api.v1.XdsTelemetry;
 import dev.store.server.compat.xds.resource.HostAddresses;
 import dev.store.server.compat.xds.resource.NodeInfo;
-import dev.store.server.compat.xds.resource.TransportSocketBuilder;
-import dev.store.server.compat.xds.v3.HttpProtocolOptions;
-import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
 
 /** Generates the bootstrap file for Envoy. */
 final class EnvoyBootstrap {
-    private static final String TYPES = "type.googleapis.com/";
 
     /** The cluster of the members, under a name that no service can have. */
     private static final String CONTROL_PLANE = "store+members";
@@ -64,7 +60,8 @@ final class EnvoyBootstrap {
         for (String kind : List.of("cds_config", "lds_config")) {
             dynamic.putObject(kind).put("resource_api_version", "V3").putObject("ads");
         }
-        controlPlane(file.putObject("static_resources").putArray("clusters").addObject());
+        controlPlane(file);
+        telemetry(file, metadata);
         file.putObject("layered_runtime")
                 .putArray("layers")
                 .addObject()
@@ -74,48 +71,23 @@ final class EnvoyBootstrap {
         return file;
     }
 
-    private void controlPlane(ObjectNode cluster) {
-        cluster.put("name", CONTROL_PLANE).put("type", "STRICT_DNS").put("connect_timeout", "1s");
-        // By default, a name with both IPv4 and IPv6 addresses is dialed only over IPv6.
-        cluster.put("dns_lookup_family", "V4_PREFERRED");
-        ObjectNode assignment = cluster.putObject("load_assignment").put("cluster_name", CONTROL_PLANE);
-        ArrayNode endpoints = assignment.putArray("endpoints").addObject().putArray("lb_endpoints");
-        for (Endpoint member : members) {
-            endpoints
-                    .addObject()
-                    .putObject("endpoint")
-                    .putObject("address")
-                    .putObject("socket_address")
-                    .put("address", member.host())
-                    .put("port_value", member.port());
-        }
-        String http = HttpProtocolOptions.getDescriptor().getFullName();
-        cluster.putObject("typed_extension_protocol_options")
-                .putObject(http)
-                .put("@type", TYPES + http)
-                .putObject("explicit_http_config")
-                .putObject("http2_protocol_options")
+    private void controlPlane(ObjectNode file) {
+        StaticCluster cluster = new StaticCluster(file, CONTROL_PLANE).at(members);
+        cluster.useHttp2()
                 .putObject("connection_keepalive")
                 .put("interval", "30s")
                 .put("timeout", "5s");
-        if (!request.getCaFile().isEmpty()) {
-            encrypt(cluster.putObject("transport_socket"));
+        if (request.getCaFile().isEmpty()) {
+            return;
         }
-    }
-
-    private void encrypt(ObjectNode socket) {
-        ObjectNode tls = socket.put("name", "envoy.transport_sockets.tls")
-                .putObject("typed_config")
-                .put("@type", TYPES + UpstreamTlsContext.getDescriptor().getFullName())
-                .putObject("common_tls_context");
-        String caFile = request.getCaFile().equals(XdsBootstrapFile.SYSTEM)
-                ? TransportSocketBuilder.SYSTEM_CA_FILE
-                : request.getCaFile();
-        ObjectNode valid = tls.putObject("validation_context");
-        valid.putObject("trusted_ca").put("filename", caFile);
-        names(valid.putArray("match_typed_subject_alt_names"));
+        List<String> names = request.getServerName().isEmpty()
+                ? members.stream().map(Endpoint::host).distinct().toList()
+                : List.of(request.getServerName());
+        ObjectNode tls = cluster.useTls(request.getCaFile(), names);
         if (!request.getCertFile().isEmpty()) {
-            ObjectNode certificate = tls.putArray("tls_certificates").addObject();
+            ObjectNode certificate = tls.withObject("/common_tls_context")
+                    .putArray("tls_certificates")
+                    .addObject();
             certificate.putObject("certificate_chain").put("filename", request.getCertFile());
             certificate
                     .putObject("private_key")
@@ -123,16 +95,23 @@ final class EnvoyBootstrap {
         }
     }
 
-    /** Without SAN matchers, Envoy would accept any certificate from the CAs as a member's. */
-    private void names(ArrayNode matchers) {
-        List<String> names = request.getServerName().isEmpty()
-                ? members.stream().map(Endpoint::host).distinct().toList()
-                : List.of(request.getServerName());
-        for (String name : names) {
-            matchers.addObject()
-                    .put("san_type", HostAddresses.isLiteral(name) ? "IP_ADDRESS" : "DNS")
-                    .putObject("matcher")
-                    .put("exact", name);
+    private void telemetry(ObjectNode file, ObjectNode metadata) {
+        XdsTelemetry given = request.getTelemetry();
+        TelemetryOptions options = TelemetryOptions.of(given);
+        options.write(metadata);
+        if (options.metrics() != null) {
+            MetricsListener.add(file, options.metrics(), given.getAdminSocket());
+        }
+        Endpoint collector = options.collector();
+        if (collector == null) {
+            return;
+        }
+        StaticCluster cluster = new StaticCluster(file, TelemetryOptions.COLLECTOR_CLUSTER).at(List.of(collector));
+        cluster.useHttp2();
+        if (TelemetryOptions.usesTls(given)) {
+            String ca = given.getOtlpCaFile().isEmpty() ? XdsBootstrapFile.SYSTEM : given.getOtlpCaFile();
+            cluster.useTls(ca, List.of(collector.host()))
+                    .put("sni", HostAddresses.isLiteral(collector.host()) ? "" : collector.host());
         }
     }
 }

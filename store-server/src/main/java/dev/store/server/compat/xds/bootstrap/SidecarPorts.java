@@ -70,6 +70,10 @@ public record SidecarPorts(String serves, List<Inbound> inbound, List<Tcp> tcp) 
             tcp.add(tcp("tcp[" + i + "]", request.getTcp(i), namespace));
             owners.claim("tcp[" + i + "]", tcp.get(i).listen);
         }
+        Endpoint metrics = TelemetryOptions.of(request.getTelemetry()).metrics();
+        if (metrics != null && request.getGateway().isEmpty()) {
+            owners.claim("metrics", metrics);
+        }
         return new SidecarPorts(request.getServes(), inbound, tcp);
     }
 
@@ -142,7 +146,7 @@ public record SidecarPorts(String serves, List<Inbound> inbound, List<Tcp> tcp) 
         return new Tcp(listenAddress(field, parts[0], LOOPBACK), service);
     }
 
-    private static Endpoint listenAddress(String field, String text, String defaultHost) {
+    static Endpoint listenAddress(String field, String text, String defaultHost) {
         Endpoint address = address(field, text, defaultHost);
         if (HostAddress.canonicalIp(address.host()) == null) {
             throw invalid(field, text, "a port, or an IP address with a port");

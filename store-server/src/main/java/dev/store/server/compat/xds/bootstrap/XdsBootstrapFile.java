@@ -92,6 +92,8 @@ public final class XdsBootstrapFile {
             var unused = SidecarPorts.of(request, namespace);
         } else if (SidecarPorts.areRequested(request)) {
             throw invalid("apps, inbound or tcp", "for gRPC", "for Envoy only");
+        } else if (request.getTelemetry().getSerializedSize() > 0) {
+            throw invalid("access logs, metrics or traces", "for gRPC", "for Envoy only");
         }
         if (request.getAppCertFile().isEmpty() != request.getAppCaFile().isEmpty()) {
             throw invalid(
@@ -116,7 +118,8 @@ public final class XdsBootstrapFile {
         if (gateway.length() > Limits.DISCOVERY_NAME_CHARACTERS || gateway.contains("/")) {
             throw invalid("gateway", PrintableText.of(gateway), "the name of a gateway");
         }
-        boolean isSidecar = !request.getListen().isEmpty()
+        boolean isSidecar = SidecarPorts.areRequested(request)
+                || !request.getListen().isEmpty()
                 || request.getServicesCount() > 0
                 || !request.getServes().isEmpty();
         if (!gateway.isEmpty() && (isSidecar || request.getType() != XdsClientType.XDS_CLIENT_TYPE_ENVOY)) {

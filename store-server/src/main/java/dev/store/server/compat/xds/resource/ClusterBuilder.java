@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.resource;
 
-import dev.store.server.core.traffic.PortProtocols;
 import com.google.protobuf.Any;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
@@ -20,6 +19,7 @@ import dev.store.server.compat.xds.v3.OutlierDetection;
 import dev.store.server.compat.xds.v3.Percent;
 import dev.store.server.compat.xds.v3.SelfConfigSource;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.PortProtocols;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

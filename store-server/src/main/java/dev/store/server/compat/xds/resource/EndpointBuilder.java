@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.resource;
 
-import dev.store.server.core.traffic.PortProtocols;
 import com.google.protobuf.UInt32Value;
 import dev.store.api.traffic.TrafficShares;
 import dev.store.api.v1.Balancing;
@@ -17,6 +16,7 @@ import dev.store.server.compat.xds.v3.Locality;
 import dev.store.server.compat.xds.v3.LocalityLbEndpoints;
 import dev.store.server.compat.xds.v3.SocketAddress;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.PortProtocols;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -88,7 +88,8 @@ public record NodeInfo(
         return CanaryCandidate.ofTrafficCaller(metadataString.build(), address);
     }
 
-    private static String truncated(String text) {
+    /** Shortens a name that a client sent to the length of a valid name. */
+    public static String truncated(String text) {
         return text.length() > Limits.DISCOVERY_NAME_CHARACTERS
                 ? text.substring(0, Limits.DISCOVERY_NAME_CHARACTERS)
                 : text;

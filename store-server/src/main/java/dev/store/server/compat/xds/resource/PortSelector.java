@@ -1,10 +1,10 @@
 package dev.store.server.compat.xds.resource;
 
-import dev.store.server.core.traffic.PortProtocols;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.PortProtocols;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -46,7 +46,9 @@ final class PortSelector {
 
     private static boolean differs(Instance instance, boolean encrypted) {
         Port grpc = find(instance, "", true, encrypted);
-        return grpc != null && PortProtocols.of(grpc).startsWith("grpc") && !grpc.equals(find(instance, "", false, encrypted));
+        return grpc != null
+                && PortProtocols.of(grpc).startsWith("grpc")
+                && !grpc.equals(find(instance, "", false, encrypted));
     }
 
     private static @Nullable Port find(Instance instance, String name, boolean grpc, boolean encrypted) {
@@ -68,5 +70,4 @@ final class PortSelector {
     static boolean isHttp2(Port port) {
         return HTTP2.contains(PortProtocols.of(port));
     }
-
 }

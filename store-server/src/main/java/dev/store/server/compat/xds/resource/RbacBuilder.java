@@ -23,6 +23,9 @@ public final class RbacBuilder {
     /** The name of the HTTP filter. */
     public static final String HTTP_FILTER = "envoy.filters.http.rbac";
 
+    /** The name of the network filter. */
+    public static final String TCP_FILTER = "envoy.filters.network.rbac";
+
     /** The filters differ in what they can see of a call. */
     private enum Filter {
         HTTP,

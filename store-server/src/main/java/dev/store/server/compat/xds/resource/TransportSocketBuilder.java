@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.resource;
 
-import dev.store.server.core.traffic.PortProtocols;
 import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
@@ -23,6 +22,7 @@ import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.PortProtocols;
 import dev.store.server.core.traffic.TargetTls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

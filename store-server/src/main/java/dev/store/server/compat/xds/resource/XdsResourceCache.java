@@ -178,6 +178,15 @@ public final class XdsResourceCache {
         return result;
     }
 
+    /** A modified copy of a resource. It is built once for all clients that make an equal modification. */
+    public VersionedResource derived(
+            ResourceKind kind, VersionedResource original, Object modification, Supplier<Message> resource) {
+        return shared(
+                new Key(kind, original.name(), List.of(original.version(), modification), true, List.of()),
+                original.inputs(),
+                resource);
+    }
+
     private boolean areAddressesResolved(ResourceName name) {
         ResolvedService service = services.service(name.namespace(), name.service());
         return service == null || addresses.isResolved(service, new ServiceKey(name.namespace(), name.service()));

@@ -135,7 +135,7 @@ final class SidecarListeners {
     static Listener inboundTcp(Inbound port, TrafficPolicy policy, NodeInfo nodeInfo) {
         List<Filter> filters = new ArrayList<>();
         if (policy.hasAuthorization()) {
-            filters.add(filter("envoy.filters.network.rbac", RbacBuilder.tcp(policy)));
+            filters.add(filter(RbacBuilder.TCP_FILTER, RbacBuilder.tcp(policy)));
         }
         filters.add(tcpProxy(TcpProxy.newBuilder().setCluster(cluster(port)), policy.getRules()));
         Listener.Builder listener = listener(name(port), port.listen(), TrafficDirection.INBOUND);

@@ -6,7 +6,6 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
-import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
@@ -190,10 +189,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         resources = new ClientResources(node, caller, context, filter);
         ProxyResources ofProxy = resources.proxy();
         proxy = ofProxy == null ? null : new ProxySubscriptions(this, ofProxy, ackStates, context.registry());
-        description = NodeInfo.describe(node, resources.nodeInfo().namespace()).toBuilder()
+        description = resources
+                .identity(node)
                 .setMember(context.member())
-                .setAddress(caller.address())
-                .setPrincipal(caller.principal())
                 .setDelta(this instanceof DeltaStream)
                 .setConnectedAtMs(context.clockMs().getAsLong())
                 .build();

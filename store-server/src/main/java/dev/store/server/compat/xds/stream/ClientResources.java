@@ -19,6 +19,7 @@ import dev.store.server.compat.xds.sidecar.ProxyResources;
 import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.sidecar.SidecarResources;
 import dev.store.server.compat.xds.sidecar.SidecarScope;
+import dev.store.server.compat.xds.telemetry.ProxyTelemetry;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
@@ -35,6 +36,7 @@ final class ClientResources {
     private final NodeInfo nodeInfo;
     private final CanaryCandidate client;
     private final @Nullable ProxyResources proxy;
+    private final @Nullable ProxyTelemetry telemetry;
 
     /** @param node the identity that the client sent with its first request */
     ClientResources(Node node, Caller caller, XdsContext context, ReadFilter filter) {
@@ -45,6 +47,18 @@ final class ClientResources {
         client = NodeInfo.instance(node, caller.address());
         nodeInfo = NodeInfo.of(node, namespace, context.secrets().has(caller));
         proxy = nodeInfo.isProxy() ? proxy(node) : null;
+        telemetry = nodeInfo.isProxy() ? new ProxyTelemetry(node, namespace, context.resources()) : null;
+    }
+
+    /** Describes the client by what it sent with its first request. */
+    XdsClient.Builder identity(Node node) {
+        XdsClient.Builder identity = NodeInfo.describe(node, nodeInfo.namespace()).toBuilder()
+                .setAddress(caller.address())
+                .setPrincipal(caller.principal());
+        if (telemetry != null) {
+            telemetry.describe(identity);
+        }
+        return identity;
     }
 
     private ProxyResources proxy(Node node) {
@@ -104,6 +118,11 @@ final class ClientResources {
             // Calls still go there until the client has the routes of the policy that dropped the subset.
             return item.sent();
         }
+        VersionedResource built = build(kind, name);
+        return built == null || telemetry == null ? built : telemetry.addTo(kind, name, built);
+    }
+
+    private @Nullable VersionedResource build(ResourceKind kind, ResourceName name) {
         if (kind == ResourceKind.SECRET) {
             return proxy != null && proxy.owns(kind, name.written())
                     ? proxy.resource(kind, name.written())

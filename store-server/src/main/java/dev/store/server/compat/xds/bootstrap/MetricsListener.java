@@ -1,0 +1,85 @@
+package dev.store.server.compat.xds.bootstrap;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Descriptors.Descriptor;
+import dev.store.api.internal.Sha256;
+import dev.store.server.compat.xds.resource.ResourceName;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
+import dev.store.server.compat.xds.v3.Router;
+import dev.store.server.settings.Endpoint;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/**
+ * Adds the Prometheus endpoint to Envoy's bootstrap file. Envoy serves metrics only on its admin interface, which can also stop the
+ * proxy. That interface therefore listens on a private Unix socket, and a listener forwards one fixed request to it. The listener is
+ * static, so it does not depend on any policy.
+ */
+public final class MetricsListener {
+    private static final String ADMIN_CLUSTER = "store+admin";
+    private static final int OWNER_ONLY = 0b110_000_000;
+    private static final int ID_BYTES = 8;
+
+    private MetricsListener() {}
+
+    /**
+     * The name of a service's cluster in Envoy's statistics, from which the labels are extracted. It ends with a semicolon, because Envoy's
+     * own label stops at the first dot of a service name.
+     */
+    public static String statName(ResourceName cluster) {
+        return cluster.namespace() + "/" + cluster.service() + "/" + cluster.port()
+                + cluster.written().substring(cluster.base().length()) + ";";
+    }
+
+    /** @param adminSocket empty for a path that differs between proxies */
+    static void add(ObjectNode file, Endpoint listen, String adminSocket) {
+        String socket = adminSocket.isEmpty() ? defaultSocket(file) : adminSocket;
+        file.withObject("/admin/address/pipe").put("path", socket).put("mode", OWNER_ONLY);
+        new StaticCluster(file, ADMIN_CLUSTER).atUnixSocket(socket);
+
+        ObjectNode listener = file.withArray("/static_resources/listeners")
+                .addObject()
+                .put("name", "store+metrics")
+                .put("enable_reuse_port", false);
+        listener.withObject("/address/socket_address")
+                .put("address", listen.host())
+                .put("port_value", listen.port());
+        ObjectNode manager = filter(
+                listener.withArray("/filter_chains/0/filters"),
+                "envoy.filters.network.http_connection_manager",
+                HttpConnectionManager.getDescriptor());
+        manager.put("stat_prefix", "metrics");
+        filter(manager.putArray("http_filters"), "envoy.filters.http.router", Router.getDescriptor());
+        ObjectNode host = manager.withObject("/route_config/virtual_hosts/0").put("name", "metrics");
+        host.putArray("domains").add("*");
+        route(host.putArray("routes").addObject());
+
+        // Envoy removes the first group from the name of the metric, and uses the second as the label's value.
+        ArrayNode labels = file.withArray("/stats_config/stats_tags");
+        labels.addObject().put("tag_name", "target_namespace").put("regex", "^cluster\\.(([^/]+)/)");
+        labels.addObject().put("tag_name", "target_service").put("regex", "^cluster\\.[^/]+/(([^/]+)/)");
+        labels.addObject().put("tag_name", "target_detail").put("regex", "^cluster\\.[^/]+/[^/]+/(([^;]*);\\.)");
+    }
+
+    private static String defaultSocket(ObjectNode file) {
+        byte[] hash = Sha256.newDigest().digest(file.toString().getBytes(StandardCharsets.UTF_8));
+        return "/tmp/store-envoy-" + HexFormat.of().formatHex(hash, 0, ID_BYTES) + ".sock";
+    }
+
+    private static void route(ObjectNode route) {
+        ArrayNode headers = route.putObject("match").put("path", "/metrics").putArray("headers");
+        headers.addObject().put("name", ":method").putObject("string_match").put("exact", "GET");
+        // Excludes a query, which would reach the admin interface.
+        headers.addObject().put("name", ":path").putObject("string_match").put("exact", "/metrics");
+        // A proxy has over a hundred statistics for each service, and calls only a few services.
+        route.putObject("route").put("cluster", ADMIN_CLUSTER).put("prefix_rewrite", "/stats/prometheus?usedonly");
+    }
+
+    private static ObjectNode filter(ArrayNode filters, String name, Descriptor type) {
+        return filters.addObject()
+                .put("name", name)
+                .putObject("typed_config")
+                .put("@type", StaticCluster.TYPES + type.getFullName());
+    }
+}

@@ -1,0 +1,79 @@
+package dev.store.server.compat.xds.bootstrap;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.store.server.compat.xds.resource.HostAddresses;
+import dev.store.server.compat.xds.resource.TransportSocketBuilder;
+import dev.store.server.compat.xds.v3.HttpProtocolOptions;
+import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import dev.store.server.settings.Endpoint;
+import java.util.List;
+
+/** Adds a cluster to the static resources of Envoy's bootstrap file. */
+final class StaticCluster {
+    static final String TYPES = "type.googleapis.com/";
+
+    private final ObjectNode cluster;
+    private final ArrayNode endpoints;
+
+    StaticCluster(ObjectNode file, String name) {
+        cluster = file.withArray("/static_resources/clusters")
+                .addObject()
+                .put("name", name)
+                .put("connect_timeout", "1s");
+        endpoints = cluster.putObject("load_assignment")
+                .put("cluster_name", name)
+                .putArray("endpoints")
+                .addObject()
+                .putArray("lb_endpoints");
+    }
+
+    StaticCluster at(List<Endpoint> addresses) {
+        // By default, a name with both IPv4 and IPv6 addresses is dialed only over IPv6.
+        cluster.put("type", "STRICT_DNS").put("dns_lookup_family", "V4_PREFERRED");
+        addresses.forEach(address -> endpoints
+                .addObject()
+                .withObject("/endpoint/address/socket_address")
+                .put("address", address.host())
+                .put("port_value", address.port()));
+        return this;
+    }
+
+    void atUnixSocket(String path) {
+        endpoints.addObject().withObject("/endpoint/address/pipe").put("path", path);
+    }
+
+    /** Turns HTTP/2 on, and returns its options. */
+    ObjectNode useHttp2() {
+        String http = HttpProtocolOptions.getDescriptor().getFullName();
+        return cluster.putObject("typed_extension_protocol_options")
+                .putObject(http)
+                .put("@type", TYPES + http)
+                .withObject("/explicit_http_config/http2_protocol_options");
+    }
+
+    /**
+     * Turns TLS on, and returns the {@code UpstreamTlsContext}.
+     *
+     * @param names the server's certificate must have one of them; otherwise Envoy would accept any certificate from the CAs
+     */
+    ObjectNode useTls(String caFile, List<String> names) {
+        ObjectNode tls = cluster.putObject("transport_socket")
+                .put("name", "envoy.transport_sockets.tls")
+                .putObject("typed_config")
+                .put("@type", TYPES + UpstreamTlsContext.getDescriptor().getFullName());
+        ObjectNode valid = tls.withObject("/common_tls_context/validation_context");
+        valid.putObject("trusted_ca")
+                .put(
+                        "filename",
+                        caFile.equals(XdsBootstrapFile.SYSTEM) ? TransportSocketBuilder.SYSTEM_CA_FILE : caFile);
+        ArrayNode matchers = valid.putArray("match_typed_subject_alt_names");
+        for (String name : names) {
+            matchers.addObject()
+                    .put("san_type", HostAddresses.isLiteral(name) ? "IP_ADDRESS" : "DNS")
+                    .putObject("matcher")
+                    .put("exact", name);
+        }
+        return tls;
+    }
+}
