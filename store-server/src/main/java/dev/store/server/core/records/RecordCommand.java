@@ -89,6 +89,11 @@ public final class RecordCommand {
         return when(key, compare -> compare.setExists(true));
     }
 
+    /** Requires that a record exists and has this value. */
+    public RecordCommand whenEqual(ByteString key, MessageLite value) {
+        return when(key, compare -> compare.setValue(value.toByteString()));
+    }
+
     /** Requires that a record was last written at this revision; 0 means that it does not exist. */
     public RecordCommand whenModifiedAt(ByteString key, long revision) {
         return when(key, compare -> compare.setModRevision(revision));
@@ -214,6 +219,12 @@ public final class RecordCommand {
     /** Adds an operation that runs if the conditions do not hold, such as a read that finds the reason. */
     public RecordCommand otherwise(TxnOp operation) {
         txn.addOtherwise(operation);
+        return this;
+    }
+
+    /** Reads a record if the conditions do not hold. */
+    public RecordCommand otherwiseRead(ByteString key) {
+        txn.addOtherwise(TxnOp.newBuilder().setRange(Range.newBuilder().setKeys(one(key))));
         return this;
     }
 

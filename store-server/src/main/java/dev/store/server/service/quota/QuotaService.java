@@ -1,6 +1,7 @@
 package dev.store.server.service.quota;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
@@ -9,6 +10,7 @@ import dev.store.api.v1.ListQuotasRequest;
 import dev.store.api.v1.ListQuotasResponse;
 import dev.store.api.v1.Quota;
 import dev.store.api.v1.QuotasGrpc;
+import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.SetQuotaResponse;
@@ -83,15 +85,43 @@ final class QuotaService implements BindableService {
         notNegative("changes_per_second", quota.getChangesPerSecond());
         ByteString key = RecordKey.of(RecordKind.QUOTA, caller.namespace());
         RecordCommand command = RecordCommand.by(caller.in(ScopedKey.DEFAULT_NAMESPACE));
-        return records.commitAndAwaitViews((quota.equals(Quota.getDefaultInstance())
-                                ? command.delete(key)
-                                : command.put(
-                                        key,
-                                        QuotaRecord.newBuilder().setQuota(quota).build()))
-                        .build())
-                .thenApply(result -> SetQuotaResponse.newBuilder()
-                        .setHeader(headers.at(result.getRevision()))
-                        .build());
+        if (request.hasExpected()) {
+            if (isUnlimited(request.getExpected())) {
+                command.whenMissing(key);
+            } else {
+                command.whenEqual(key, record(request.getExpected()));
+            }
+            command.otherwiseRead(key);
+        }
+        return records.commitAndAwaitViews(
+                        (isUnlimited(quota) ? command.delete(key) : command.put(key, record(quota))).build())
+                .thenApply(result -> {
+                    SetQuotaResponse.Builder response =
+                            SetQuotaResponse.newBuilder().setHeader(headers.at(result.getRevision()));
+                    if (request.hasExpected() && !result.getTxn().getSucceeded()) {
+                        response.setConflict(
+                                storedQuota(result.getTxn().getResults(0).getRange()));
+                    }
+                    return response.build();
+                });
+    }
+
+    private static boolean isUnlimited(Quota quota) {
+        return quota.equals(Quota.getDefaultInstance());
+    }
+
+    private static QuotaRecord record(Quota quota) {
+        return QuotaRecord.newBuilder().setQuota(quota).build();
+    }
+
+    private static Quota storedQuota(RangeResult read) {
+        try {
+            return read.getEntriesCount() == 0
+                    ? Quota.getDefaultInstance()
+                    : QuotaRecord.parseFrom(read.getEntries(0).getValue()).getQuota();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a stored quota cannot be parsed", e);
+        }
     }
 
     private static void notNegative(String what, long limit) {

@@ -159,6 +159,31 @@ class QuotasTest extends OneNode {
         });
     }
 
+    @Test
+    void aQuotaIsReplacedOnlyIfItIsTheExpectedOne() {
+        Quota none = Quota.getDefaultInstance();
+        Quota small = Quota.newBuilder().setKeys(1).build();
+        Quota large = Quota.newBuilder().setKeys(9).build();
+
+        assertThat(conflictOfReplacing(small, large)).isEqualTo(none);
+        assertThat(conflictOfReplacing(none, small)).isNull();
+        assertThat(conflictOfReplacing(none, large)).isEqualTo(small);
+        assertThat(conflictOfReplacing(large, none)).isEqualTo(small);
+        assertThat(conflictOfReplacing(small, large)).isNull();
+        assertThat(conflictOfReplacing(large, none)).isNull();
+        assertThat(conflictOfReplacing(none, none)).isNull();
+    }
+
+    private @Nullable Quota conflictOfReplacing(Quota expected, Quota quota) {
+        var response = QuotasGrpc.newBlockingStub(node().channel())
+                .setQuota(SetQuotaRequest.newBuilder()
+                        .setNamespace(namespace())
+                        .setExpected(expected)
+                        .setQuota(quota)
+                        .build());
+        return response.hasConflict() ? response.getConflict() : null;
+    }
+
     private void limit(Quota.Builder quota) {
         var unused = QuotasGrpc.newBlockingStub(node().channel())
                 .setQuota(SetQuotaRequest.newBuilder()
