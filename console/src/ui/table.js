@@ -69,3 +69,32 @@ export function pager(items, pageSize = 50, param = "page") {
     </div>`;
     return { rows, controls: last > 1 ? controls : nothing };
 }
+
+/**
+ * The URL of the page before each page that was reached with Next. The node pages only forwards.
+ * @type {Map<string, string>}
+ */
+const previousPages = new Map();
+
+/**
+ * Buttons for a list that the node pages. The position is the URL's parameter `start`.
+ * @param {string} next the start of the next page; empty on the last page
+ * @param {unknown} [summary]
+ */
+export function cursorPager(next, summary) {
+    const first = !route.value.params.start;
+    if (first && !next) return summary ? html`<div class="pager"><span class="muted">${summary}</span></div>` : nothing;
+    const previous = previousPages.get(hrefWith({}));
+    const forward = () => {
+        previousPages.set(hrefWith({ start: next }), hrefWith({}));
+        navigate(hrefWith({ start: next }));
+    };
+    return html`<div class="pager">
+        <span class="muted">${summary}</span>
+        <button class="small" ?disabled=${first} @click=${() => navigate(hrefWith({ start: undefined }))}>First</button>
+        <button class="small" ?disabled=${first || !previous} @click=${() => previous && navigate(previous)}>
+            Previous
+        </button>
+        <button class="small" ?disabled=${!next} @click=${forward}>Next</button>
+    </div>`;
+}

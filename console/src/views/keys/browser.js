@@ -1,13 +1,13 @@
 import { html, nothing } from "lit";
 import { count, printable, shellQuote, size } from "../../core/format.js";
+import { ChangeWatch, LiveQuery } from "../../core/live.js";
 import { hrefWith, navigate } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { icon } from "../../ui/icons.js";
 import { badge, empty, loaded, pageHeader, searchField, segmented, time } from "../../ui/parts.js";
-import { table } from "../../ui/table.js";
+import { cursorPager, table } from "../../ui/table.js";
 import { countKeys, deletePrefix } from "./deletion.js";
 import { loadListing } from "./listing.js";
-import { ChangeWatch, LiveQuery } from "./live.js";
 import {
     directoryOf,
     keyBytes,
@@ -19,7 +19,7 @@ import {
     shortKey,
     trailTo,
 } from "./names.js";
-import { cursorPager, entryOf, sectionTabs } from "./parts.js";
+import { entryOf, sectionTabs } from "./parts.js";
 import { preview } from "./values.js";
 
 /** @typedef {import("./listing.js").Row} Row */

@@ -10,10 +10,11 @@ import { openDialog } from "../../ui/dialog.js";
 import "../../ui/editor.js";
 import { icon } from "../../ui/icons.js";
 import { badge, empty, inputValue, loaded, notice, time } from "../../ui/parts.js";
+import { cursorPager } from "../../ui/table.js";
 import { toast } from "../../ui/toast.js";
 import { compareAndSet } from "./compare-and-set.js";
 import { keyBytes, keyHref, keyName } from "./names.js";
-import { author, cursorPager, entryOf, valueDiff } from "./parts.js";
+import { author, entryOf, valueDiff } from "./parts.js";
 import { display, formatsOf } from "./values.js";
 
 const PAGE_CHANGES = 20;

@@ -6,9 +6,9 @@ import { href, navigate } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { icon } from "../../ui/icons.js";
 import { empty, loaded, pageHeader, time } from "../../ui/parts.js";
-import { table } from "../../ui/table.js";
+import { cursorPager, table } from "../../ui/table.js";
 import { grantLease } from "./lease-dialogs.js";
-import { cursorPager, leaseLink, sectionTabs } from "./parts.js";
+import { leaseLink, sectionTabs } from "./parts.js";
 
 const PAGE_LEASES = 20;
 

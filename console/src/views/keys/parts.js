@@ -1,16 +1,10 @@
 // Templates that the pages of this view share.
-import { html, nothing } from "lit";
+import { html } from "lit";
 import { guard } from "lit/directives/guard.js";
-import { href, hrefWith, navigate, route } from "../../core/router.js";
+import { href } from "../../core/router.js";
 import "../../ui/diff.js";
 import { tabs } from "../../ui/parts.js";
 import { comparable } from "./values.js";
-
-/**
- * The URL of the page before each page that was reached with Next. The node pages only forwards.
- * @type {Map<string, string>}
- */
-const previousPages = new Map();
 
 /** @param {"keys" | "leases"} current */
 export function sectionTabs(current) {
@@ -18,29 +12,6 @@ export function sectionTabs(current) {
         { label: "Keys", href: href("keys"), current: current === "keys" },
         { label: "Leases", href: href("keys", { tab: "leases" }), current: current === "leases" },
     ]);
-}
-
-/**
- * Buttons for a list that the node pages. The position is the URL's parameter `start`.
- * @param {string} next the start of the next page; empty on the last page
- * @param {unknown} [summary]
- */
-export function cursorPager(next, summary) {
-    const first = !route.value.params.start;
-    if (first && !next) return summary ? html`<div class="pager"><span class="muted">${summary}</span></div>` : nothing;
-    const previous = previousPages.get(hrefWith({}));
-    const forward = () => {
-        previousPages.set(hrefWith({ start: next }), hrefWith({}));
-        navigate(hrefWith({ start: next }));
-    };
-    return html`<div class="pager">
-        <span class="muted">${summary}</span>
-        <button class="small" ?disabled=${first} @click=${() => navigate(hrefWith({ start: undefined }))}>First</button>
-        <button class="small" ?disabled=${first || !previous} @click=${() => previous && navigate(previous)}>
-            Previous
-        </button>
-        <button class="small" ?disabled=${!next} @click=${forward}>Next</button>
-    </div>`;
 }
 
 /**

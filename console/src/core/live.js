@@ -1,7 +1,7 @@
 // Live updates whose cost does not grow with the rate of writes. An event only signals that something has changed, and the
 // page then reads what it shows again.
-import { Query } from "../../core/query.js";
-import { Subscription } from "../../core/subscription.js";
+import { Query } from "./query.js";
+import { Subscription } from "./subscription.js";
 
 const MIN_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 10_000;
@@ -78,7 +78,7 @@ class Pace {
 }
 
 /**
- * Reports that keys with a prefix may have changed.
+ * Reports that keys, or other items with a name prefix, may have changed.
  *
  * A busy prefix could flood the page with events. A stream that exceeds its budget is therefore closed for up to a second,
  * and the start of the next stream counts as a change.
@@ -87,18 +87,21 @@ export class ChangeWatch {
     #host;
     #prefix;
     #onChange;
+    #kind;
     #events = 0;
     #timer = 0;
 
     /**
-     * @param {import("../../core/view.js").View} host
-     * @param {() => string} prefix
+     * @param {import("./view.js").View} host
+     * @param {() => string | undefined} prefix undefined closes the stream
      * @param {() => void} onChange
+     * @param {Api<"EventKind">} [kind]
      */
-    constructor(host, prefix, onChange) {
+    constructor(host, prefix, onChange, kind = "EVENT_KIND_KEY") {
         this.#host = host;
         this.#prefix = prefix;
         this.#onChange = onChange;
+        this.#kind = kind;
         new Subscription(
             host,
             "events/watch",
@@ -121,10 +124,12 @@ export class ChangeWatch {
 
     /** @returns {ApiRequest<"events/watch"> | undefined} */
     #request() {
-        if (this.#events > EVENTS_PER_SECOND) return undefined;
+        const prefix = this.#prefix();
+        if (prefix === undefined || this.#events > EVENTS_PER_SECOND) return undefined;
         // The node filters by text, so it gets the part of the prefix that is certain to be text.
-        const name_contains = /^[ -~]*/.exec(this.#prefix())?.[0];
-        return { namespace: this.#host.namespace, filter: { kinds: ["EVENT_KIND_KEY"], name_contains } };
+        const name_contains = /^[ -~]*/.exec(prefix)?.[0];
+        const namespace = this.#kind === "EVENT_KIND_ACCESS" ? "default" : this.#host.namespace;
+        return { namespace, filter: { kinds: [this.#kind], name_contains } };
     }
 
     /**
@@ -132,9 +137,10 @@ export class ChangeWatch {
      * @param {boolean} fresh
      */
     #receive({ events }, fresh) {
-        const prefix = this.#prefix();
+        const prefix = this.#prefix() ?? "";
         this.#events += events.length;
         if (this.#events > EVENTS_PER_SECOND) this.#host.requestUpdate();
-        if (fresh || events.some((event) => atob(event.key?.key ?? "").startsWith(prefix))) this.#onChange();
+        const names = events.map((event) => (event.key ? atob(event.key.key) : event.name));
+        if (fresh || names.some((name) => name.startsWith(prefix))) this.#onChange();
     }
 }
