@@ -1,0 +1,228 @@
+import { html, nothing } from "lit";
+import { call } from "../../core/api.js";
+import { duration, number, printable } from "../../core/format.js";
+import { ChangeWatch, LiveQuery } from "../../core/live.js";
+import { Query } from "../../core/query.js";
+import { href } from "../../core/router.js";
+import { View } from "../../core/view.js";
+import { badge, empty, loaded, pageHeader, time } from "../../ui/parts.js";
+import { pager, table } from "../../ui/table.js";
+import { origin, permitsInUse, typeBadge, typeOf, valueText } from "./parts.js";
+import { forceRelease } from "./release.js";
+
+const PAGE_ENTRIES = 20;
+const RECENT_EVENTS = 10;
+/** Renewals of a lease cannot be watched. */
+const LEASE_POLL_MS = 2000;
+
+const MODES = { LOCK_MODE_EXCLUSIVE: "Exclusive", LOCK_MODE_SHARED: "Shared", LOCK_MODE_PERMIT: "One permit" };
+
+/**
+ * Returns the remaining time of each lease, unless it has just expired or the user may not read it.
+ * @param {{namespace: string, ids: string[]}} leases
+ * @param {AbortSignal} signal
+ */
+async function loadExpiries({ namespace, ids }, signal) {
+    const reads = await Promise.allSettled(
+        ids.map((lease_id) => call("lease/time-to-live", { namespace, lease_id }, { signal })),
+    );
+    return new Map(
+        reads.filter((read) => read.status === "fulfilled").map(({ value }) => [value.lease_id, value.remaining_ms]),
+    );
+}
+
+/**
+ * @param {{namespace: string, name: string}} id
+ * @param {AbortSignal} signal
+ */
+async function loadActivity({ namespace, name }, signal) {
+    const { events } = await call(
+        "events/list",
+        { namespace, filter: { kinds: ["EVENT_KIND_LOCK"], name_contains: name }, limit: 200 },
+        { signal },
+    );
+    return events.filter((event) => event.name === name && !event.part).slice(0, RECENT_EVENTS);
+}
+
+/** @param {Api<"ChangeEvent">} event */
+function describe({ action, principal }) {
+    if (action === "EVENT_ACTION_JOINED") return "Requested the lock";
+    if (action !== "EVENT_ACTION_LEFT") return "Updated its entry";
+    return principal === "system:lease" ? "Lost its lease" : "Released or stopped waiting";
+}
+
+/** @param {Api<"LockHolder"> | Api<"LockWaiter">} entry */
+function owner(entry) {
+    return html`<div class="lock-cell"><strong>${entry.owner}</strong><small>${origin(entry)}</small></div>`;
+}
+
+/**
+ * @param {unknown[]} listed
+ * @param {number} total
+ */
+function truncation(listed, total) {
+    return total > listed.length
+        ? html`<small>Showing the first ${number(listed.length)} of ${number(total)}</small>`
+        : nothing;
+}
+
+/** One lock, with its holders, its queue and its recent changes. */
+class LockPage extends View {
+    #id = { namespace: this.namespace, name: this.params.lock ?? "" };
+    #lock = new LiveQuery(
+        this,
+        () => this.#id,
+        (id, signal) => call("locks/describe-lock", id, { signal }),
+    );
+    #activity = new LiveQuery(this, () => this.#id, loadActivity);
+    #expiries = new Query(
+        this,
+        () => ({
+            namespace: this.namespace,
+            ids: [...new Set(this.#holderPage().rows.map((holder) => holder.lease_id))],
+        }),
+        loadExpiries,
+        { everyMs: LEASE_POLL_MS, keep: true },
+    );
+
+    constructor() {
+        super();
+        const reload = () => [this.#lock, this.#activity].forEach((query) => query.changed());
+        new ChangeWatch(this, () => this.#id.name, reload, "EVENT_KIND_LOCK");
+    }
+
+    #holderPage() {
+        return pager(this.#lock.value?.holders ?? [], PAGE_ENTRIES, "holders");
+    }
+
+    render() {
+        const holders = this.#lock.value?.holders;
+        const header = pageHeader({
+            title: printable(this.#id.name),
+            trail: [{ label: "Locks and elections", href: href("locks") }],
+            badges: holders && (holders.length ? typeBadge(holders[0]) : badge("ok", "Free")),
+        });
+        const free = html`<div class="card">
+            ${empty({ icon: "lock", title: "No client holds this lock", text: "The next holder will appear here." })}
+        </div>`;
+        return html`${header}${loaded(this.#lock, (lock) => [lock.holder_count ? [this.#holders(lock), this.#waiters(lock)] : free, this.#recent()])}`;
+    }
+
+    /** @param {Api<"DescribeLockResponse">} lock */
+    #holders(lock) {
+        const title = typeOf(lock.holders[0]).holders;
+        const { rows, controls } = this.#holderPage();
+        /** @param {Api<"LockHolder">} holder */
+        const release = (holder) =>
+            html`<button
+                class="small danger"
+                aria-label="Force release ${holder.owner}"
+                @click=${() => forceRelease(this.#id, lock, holder)}
+            >
+                Force release
+            </button>`;
+        const holders = table(
+            title,
+            [
+                { label: "Owner", cell: owner },
+                {
+                    label: "Fencing token",
+                    class: "nowrap",
+                    cell: (holder) => html`<code class="lock-token">${holder.token}</code>`,
+                },
+                rows.some((holder) => holder.value) && {
+                    label: "Value",
+                    class: "lock-value",
+                    cell: (holder) => html`<code>${valueText(holder.value)}</code>`,
+                },
+                {
+                    label: "Lease",
+                    class: "nowrap",
+                    cell: (holder) => this.#lease(holder.lease_id, this.#expiries.value?.get(holder.lease_id)),
+                },
+                { label: "Requested", cell: (holder) => time(holder.since_ms) },
+                this.can("write", "locks", this.#id.name) && {
+                    label: "Actions",
+                    hideLabel: true,
+                    class: "actions",
+                    cell: release,
+                },
+            ],
+            rows,
+            (holder) => holder.token,
+        );
+        return html`<section class="card" aria-label=${title}>
+            <div class="card-header">
+                <h2>${title}</h2>
+                ${truncation(lock.holders, lock.holder_count)}${permitsInUse(lock)}
+            </div>
+            ${holders}${controls}
+        </section>`;
+    }
+
+    /** @param {Api<"DescribeLockResponse">} lock */
+    #waiters(lock) {
+        const title = typeOf(lock.holders[0]).waiters;
+        const { rows, controls } = pager(lock.waiters, PAGE_ENTRIES, "waiters");
+        /** @param {Api<"LockWaiter">} waiter */
+        const position = (waiter) =>
+            html`<div class="lock-waiter">
+                <span class="count">${lock.waiters.indexOf(waiter) + 1}</span>${owner(waiter)}
+            </div>`;
+        const waiters = table(
+            title,
+            [
+                { label: "Position and owner", cell: position },
+                { label: "Mode", cell: (waiter) => MODES[waiter.mode] },
+                { label: "Lease", class: "nowrap", cell: (waiter) => this.#lease(waiter.lease_id) },
+                { label: "Requested", class: "number", cell: (waiter) => time(waiter.since_ms) },
+            ],
+            rows,
+            (waiter) => `${waiter.lease_id} ${waiter.owner}`,
+        );
+        return html`<section class="card" aria-label=${title}>
+            <div class="card-header">
+                <h2>${title} <span class="count">${number(lock.waiter_count)}</span></h2>
+                ${truncation(lock.waiters, lock.waiter_count)}
+            </div>
+            ${rows.length ? waiters : html`<p class="card-body muted">No client is waiting.</p>`}${controls}
+        </section>`;
+    }
+
+    /**
+     * @param {string} id
+     * @param {string} [remainingMs]
+     */
+    #lease(id, remainingMs) {
+        return html`<div class="lock-cell">
+            ${this.can("read", "keys") ? html`<a class="mono" href=${href("keys", { lease: id })}>${id}</a>` : html`<code>${id}</code>`}
+            ${remainingMs ? html`<small>Expires in ${duration(remainingMs)}</small>` : nothing}
+        </div>`;
+    }
+
+    #recent() {
+        const events = this.#activity.value;
+        if (!events?.length) return nothing;
+        const changes = table(
+            "Recent activity",
+            [
+                { label: "Owner", cell: (event) => event.lock?.owner },
+                { label: "Change", cell: describe },
+                { label: "By", cell: (event) => printable(event.principal || "anonymous") },
+                { label: "Fencing token", class: "number", cell: (event) => html`<code>${event.lock?.token}</code>` },
+                { label: "Time", class: "number", cell: (event) => time(event.at_ms) },
+            ],
+            events,
+            (event) => `${event.revision} ${event.lock?.token}`,
+        );
+        return html`<section class="card" aria-label="Recent activity">
+            <div class="card-header">
+                <h2>Recent activity</h2>
+                <a href=${href("events", { kind: "locks", q: this.#id.name })}>All events</a>
+            </div>
+            ${changes}
+        </section>`;
+    }
+}
+
+customElements.define("store-lock-page", LockPage);
