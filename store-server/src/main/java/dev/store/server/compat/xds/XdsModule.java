@@ -113,6 +113,7 @@ public final class XdsModule implements ServerModule {
                 registry,
                 serverContext.records(),
                 policies,
+                gateways,
                 serverContext.threads().watches());
         ClusterRollout rollout = new ClusterRollout(
                 request -> survey.queryAsync(() -> own.status(request), stub -> stub.localRollout(request)),

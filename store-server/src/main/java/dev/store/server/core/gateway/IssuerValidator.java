@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 final class IssuerValidator {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,63}");
-    private static final Pattern CLAIM_HEADER = Pattern.compile("[A-Za-z0-9-]{1,128}");
+
+    /** Each dash doubles the spellings that a proxy must remove from requests. */
+    private static final Pattern CLAIM_HEADER = Pattern.compile("(?=.{1,128}$)[A-Za-z0-9]+(-[A-Za-z0-9]+){0,4}");
 
     /** Headers that HTTP or the gateway itself depends on, and that therefore cannot be replaced with a claim. */
     private static final Pattern RESERVED = Pattern.compile(
@@ -82,7 +84,7 @@ final class IssuerValidator {
                 document.problem(
                         position + ".claimHeaders",
                         PrintableText.of(claim) + ": " + PrintableText.of(header)
-                                + " (expected: a claim and a header of its own, such as sub: x-user)");
+                                + " (expected: a claim and a header of its own with at most 4 dashes, such as sub: x-user)");
             }
         });
     }

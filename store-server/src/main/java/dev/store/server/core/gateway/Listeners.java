@@ -6,6 +6,12 @@ import dev.store.api.v1.GatewaySpec;
 /** Facts about the listeners of a gateway. */
 public final class Listeners {
 
+    /**
+     * Matches the normalized paths that listeners refuse because a dot segment has parameters. Envoy turns {@code
+     * /public/%2e%2e;/admin} into such a path, and servlet containers resolve that to {@code /admin}.
+     */
+    public static final String DISGUISED_DOT_SEGMENT = ".*/\\.\\.?(;|%3[bB]).*";
+
     static final String ANY_IPV4 = "0.0.0.0";
     static final String HTTP = "http";
     static final String HTTPS = "https";

@@ -50,6 +50,7 @@ final class PolicyFields {
         /** Whether the policy is less secure without the field, so that an empty value is most likely a mistake. */
         boolean isRestriction() {
             return descriptor.getContainingType().equals(TrafficCallerRule.getDescriptor())
+                    || descriptor.getName().equals("jwt")
                     || (descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE
                             && Set.of(TrafficAuthorization.getDescriptor(), TrafficTargetTls.getDescriptor())
                                     .contains(descriptor.getMessageType()));

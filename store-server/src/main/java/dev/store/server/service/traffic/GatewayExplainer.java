@@ -25,11 +25,16 @@ import java.util.regex.Pattern;
 final class GatewayExplainer {
 
     private static final Pattern ESCAPED_SLASH = Pattern.compile("(?i)%2f|%5c");
+
+    /** Envoy drops the parameters of a dot segment, unless its dots are escaped. */
+    private static final Pattern DOT_PARAMETERS = Pattern.compile("(/\\.\\.?);[^/]*");
+
     private static final int OK = 200;
     private static final int MOVED = 301;
     private static final int PERMANENT_REDIRECT = 308;
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
+    private static final int TOO_LARGE = 413;
 
     private final GatewaySpec spec;
     private final GatewayTargets targets;
@@ -93,7 +98,10 @@ final class GatewayExplainer {
     }
 
     private ExplainedCall asProxySeesIt(TrafficExplainRequest request, GatewayListener listener) {
+        String path = path(new ExplainedCall(request));
         TrafficExplainRequest.Builder seen = request.toBuilder()
+                .setPath(DOT_PARAMETERS.matcher(path).replaceAll("$1")
+                        + request.getPath().substring(path.length()))
                 .setService(spec.getHosts(0).getNames(0).replace(HostPatterns.ANY, "any"))
                 .clearHeaders();
         request.getHeadersMap().forEach((name, value) -> seen.putHeaders(name.toLowerCase(Locale.ROOT), value));
@@ -121,6 +129,11 @@ final class GatewayExplainer {
                 .filter(name -> HostPatterns.covers(name, authority))
                 .min(HostPatterns.NARROWEST_FIRST)
                 .orElse(""));
+        if (!response.getHost().isEmpty()
+                && RequestPaths.normalize(path(call)).matches(Listeners.DISGUISED_DOT_SEGMENT)) {
+            respond(BAD_REQUEST, "the path has an escaped dot segment with parameters");
+            return;
+        }
         for (EffectiveRoute route : EffectiveRoute.of(spec)) {
             if (route.host().getNamesList().contains(response.getHost())) {
                 response.setCertificate(
@@ -152,10 +165,20 @@ final class GatewayExplainer {
         }
         if (isPreflight) {
             respond(OK, "the gateway responds to the CORS preflight itself, without a token");
+        } else if (isTooLarge(route, call)) {
+            response.setMaxRequestSize(route.maxRequestSize());
+            respond(TOO_LARGE, "content-length is above maxRequestSize");
         } else {
             apply(route, call);
         }
         return true;
+    }
+
+    private static boolean isTooLarge(EffectiveRoute route, ExplainedCall call) {
+        String length = String.valueOf(call.header("content-length"));
+        return route.maxRequestSize() > 0
+                && length.matches("[0-9]{1,18}")
+                && Long.parseLong(length) > route.maxRequestSize();
     }
 
     private static TrafficStep step(EffectiveRoute route, ExplainedCall call) {
@@ -184,11 +207,13 @@ final class GatewayExplainer {
         Destinations destinations =
                 targets.destinations(route, resolved, call.request().getZone());
         flat.action().getTargetsList().forEach(target -> response.addDestinations(destinations.of(target, notes)));
+        long idleOfTarget =
+                route.route().hasIdleTimeoutMs() ? 0 : flat.action().getRules().getIdleTimeoutMs();
         response.setTargetNamespace(route.namespace(targets.namespace()))
                 .setForwardedPath(flat.change().apply(RequestPaths.normalize(path(call))))
                 .setRules(flat.action().getRules())
                 .setMaxRequestSize(route.maxRequestSize())
-                .setIdleTimeoutMs(route.idleTimeoutMs());
+                .setIdleTimeoutMs(idleOfTarget > 0 ? idleOfTarget : route.idleTimeoutMs());
         if (flat.action().hasMirror()) {
             notes.add("a copy goes to " + flat.action().getMirror().getService());
         }

@@ -25,10 +25,12 @@ import dev.store.server.compat.xds.v3.MutationRules;
 import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.compat.xds.v3.StringMatcher;
+import dev.store.server.core.gateway.Listeners;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The HTTP filters of a gateway's listeners, and the settings of the simple ones. The list is the same for every gateway,
@@ -39,6 +41,7 @@ final class GatewayFilters {
     private static final String HEADERS = "envoy.filters.http.header_mutation";
     private static final String CORS = "envoy.filters.http.cors";
     private static final String BUFFER = "envoy.filters.http.buffer";
+    private static final int BAD_REQUEST = 400;
     private static final int TOO_LARGE = 413;
     private static final List<String> CORS_METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
     private static final List<String> CORS_HEADERS = List.of("authorization", "content-type");
@@ -79,11 +82,27 @@ final class GatewayFilters {
     static void removeOnArrival(RouteConfiguration.Builder routes, Collection<String> headers) {
         if (!headers.isEmpty()) {
             HeaderMutationPerRoute.Builder removal = HeaderMutationPerRoute.newBuilder();
-            headers.forEach(header -> removal.getMutationsBuilder()
+            headers.stream().flatMap(GatewayFilters::spellings).forEach(header -> removal.getMutationsBuilder()
                     .addRequestMutations(
                             MutationRules.HeaderMutation.newBuilder().setRemove(header)));
             routes.putTypedPerFilterConfig(HEADERS, Any.pack(removal.build()));
         }
+    }
+
+    /** A header name with any of its dashes as underscores. CGI and WSGI servers do not tell these names apart. */
+    private static Stream<String> spellings(String header) {
+        String[] parts = header.split("-", 2);
+        return parts.length == 1
+                ? Stream.of(header)
+                : spellings(parts[1]).flatMap(rest -> Stream.of(parts[0] + "-" + rest, parts[0] + "_" + rest));
+    }
+
+    /** The first route of every host; see {@link Listeners#DISGUISED_DOT_SEGMENT}. */
+    static Route refuseDisguisedDotSegments() {
+        Route.Builder route = Route.newBuilder().setName("ambiguous-path");
+        route.getMatchBuilder().getSafeRegexBuilder().setRegex(Listeners.DISGUISED_DOT_SEGMENT);
+        return route.setDirectResponse(DirectResponseAction.newBuilder().setStatus(BAD_REQUEST))
+                .build();
     }
 
     /** Turns a route into one that responds with 413 to the requests whose Content-Length is above a limit. */

@@ -111,7 +111,8 @@ final class GatewayPlan {
         for (int i = 0; i < hosts.size(); i++) {
             VirtualHost.Builder host = table.addVirtualHostsBuilder()
                     .setName(spec.getHosts(i).getNames(0))
-                    .addAllDomains(spec.getHosts(i).getNamesList());
+                    .addAllDomains(spec.getHosts(i).getNamesList())
+                    .addRoutes(GatewayFilters.refuseDisguisedDotSegments());
             hosts.get(i).forEach(builder -> host.addAllRoutes(builder.routes()));
         }
         return table.build();

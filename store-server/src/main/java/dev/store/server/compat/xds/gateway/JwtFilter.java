@@ -89,7 +89,9 @@ final class JwtFilter {
                 .setForward(issuer.getForwardToken())
                 .setRequireExpiration(true)
                 // By default Envoy also takes a token from the query, where it would end up in access logs.
-                .addFromHeaders(JwtHeader.newBuilder().setName("Authorization").setValuePrefix("Bearer "));
+                .addFromHeaders(JwtHeader.newBuilder().setName("Authorization").setValuePrefix("Bearer "))
+                // Some clients copy the scheme from the token_type of their OAuth response.
+                .addFromHeaders(JwtHeader.newBuilder().setName("Authorization").setValuePrefix("bearer "));
         new TreeMap<>(issuer.getClaimHeadersMap())
                 .forEach((claim, header) ->
                         provider.addClaimToHeadersBuilder().setClaimName(claim).setHeaderName(header));

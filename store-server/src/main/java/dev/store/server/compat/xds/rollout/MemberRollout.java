@@ -1,6 +1,7 @@
 package dev.store.server.compat.xds.rollout;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.GatewayVersion;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficVersion;
@@ -14,6 +15,8 @@ import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.stream.AdsStream;
 import dev.store.server.compat.xds.stream.ClientProgress;
 import dev.store.server.compat.xds.stream.XdsClientRegistry;
+import dev.store.server.core.gateway.GatewayView;
+import dev.store.server.core.gateway.StoredGateway;
 import dev.store.server.core.peer.v1.LocalRolloutRequest;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.traffic.ResolvedPolicy;
@@ -42,6 +45,7 @@ public final class MemberRollout {
     private final XdsClientRegistry registry;
     private final Records records;
     private final TrafficPolicies policies;
+    private final GatewayView gateways;
     private final Executor executor;
 
     /**
@@ -55,10 +59,16 @@ public final class MemberRollout {
      *
      * @param executor reads the streams, which can wait for their pumps
      */
-    public MemberRollout(XdsClientRegistry registry, Records records, TrafficPolicies policies, Executor executor) {
+    public MemberRollout(
+            XdsClientRegistry registry,
+            Records records,
+            TrafficPolicies policies,
+            GatewayView gateways,
+            Executor executor) {
         this.registry = registry;
         this.records = records;
         this.policies = policies;
+        this.gateways = gateways;
         this.executor = executor;
     }
 
@@ -86,8 +96,10 @@ public final class MemberRollout {
             List<Rejection> rejections = progress.rejections().stream()
                     .filter(rejection -> mayBeCausedBy(rejection, services))
                     .toList();
-            if (progress.concerned() || rejections.stream().anyMatch(rejection -> rejection.service() != null)) {
-                boolean settled = settledAt.getOrDefault(stream, -1L) >= change.getRevision();
+            boolean settled = settledAt.getOrDefault(stream, -1L) >= change.getRevision();
+            if (runsChangedGateway(client, change)) {
+                tally.add(withObstacles(describe(client, settled, rejections, allReasons ? null : services), stream));
+            } else if (progress.concerned() || rejections.stream().anyMatch(rejection -> rejection.service() != null)) {
                 tally.add(describe(client, settled, rejections, allReasons ? null : services));
             }
         }
@@ -98,7 +110,31 @@ public final class MemberRollout {
                 tally.superseded(service);
             }
         }
+        for (String gateway : change.getGatewaysList()) {
+            StoredGateway stored = gateways.gateways(change.getNamespace()).get(gateway);
+            GatewayVersion current = stored == null ? null : stored.stable();
+            if (current != null && current.getRevision() > change.getRevision()) {
+                tally.superseded(gateway);
+            }
+        }
         return tally.response().build();
+    }
+
+    private static boolean runsChangedGateway(XdsClient client, XdsRolloutRequest change) {
+        return !client.getGateway().isEmpty()
+                && client.getNamespace().equals(change.getNamespace())
+                && change.getGatewaysList().contains(client.getGateway());
+    }
+
+    /** A proxy has not accepted its gateway while the member withholds a part of it. */
+    private static XdsRolloutClient withObstacles(XdsRolloutClient client, AdsStream<?, ?> stream) {
+        List<String> obstacles = client.getState() == State.STATE_ACCEPTED ? stream.gatewayObstacles() : List.of();
+        return obstacles.isEmpty()
+                ? client
+                : client.toBuilder()
+                        .setState(State.STATE_REJECTED)
+                        .setReason("the gateway: the proxy " + obstacles.get(0))
+                        .build();
     }
 
     /**

@@ -124,6 +124,13 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         }
     }
 
+    /** The reasons why the client cannot serve all of its gateway, other than its own rejections. */
+    public final List<String> gatewayObstacles() {
+        synchronized (ackStates) {
+            return resources == null ? List.of() : resources.gatewayObstacles();
+        }
+    }
+
     /** Visits all resources that the client has, ordered by type and name. */
     public final void forEachSent(Sent to) {
         synchronized (ackStates) {

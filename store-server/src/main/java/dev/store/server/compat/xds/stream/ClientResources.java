@@ -8,6 +8,7 @@ import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.compat.xds.gateway.GatewayObstacles;
 import dev.store.server.compat.xds.gateway.GatewayResources;
 import dev.store.server.compat.xds.resource.ClientWarnings;
 import dev.store.server.compat.xds.resource.NodeInfo;
@@ -35,6 +36,7 @@ final class ClientResources {
     private final ReadFilter filter;
     private final NodeInfo nodeInfo;
     private final CanaryCandidate client;
+    private final String gateway;
     private final @Nullable ProxyResources proxy;
     private final @Nullable ProxyTelemetry telemetry;
 
@@ -43,6 +45,7 @@ final class ClientResources {
         this.caller = caller;
         this.context = context;
         this.filter = filter;
+        this.gateway = NodeInfo.metadataString(node, NodeInfo.GATEWAY);
         String namespace = caller.in(NodeInfo.metadataString(node, "namespace")).namespace();
         client = NodeInfo.instance(node, caller.address());
         nodeInfo = NodeInfo.of(node, namespace, context.secrets().has(caller));
@@ -62,7 +65,6 @@ final class ClientResources {
     }
 
     private ProxyResources proxy(Node node) {
-        String gateway = NodeInfo.metadataString(node, NodeInfo.GATEWAY);
         if (!gateway.isEmpty()) {
             return new GatewayResources(
                     () -> gateway(gateway), nodeInfo, context.resources(), client, this::isReadable);
@@ -76,6 +78,23 @@ final class ClientResources {
         return version != null && filter.allows(GatewayParser.readPermission(nodeInfo.namespace(), name))
                 ? version
                 : null;
+    }
+
+    /** The reasons why the client cannot serve all of its gateway; empty if it runs none. */
+    List<String> gatewayObstacles() {
+        GatewayVersion version = context.gateways().versionFor(client, nodeInfo.namespace(), gateway);
+        if (version == null) {
+            return List.of();
+        }
+        return gateway(gateway) == null
+                ? List.of(
+                        "may not read the gateway, so it has no listeners; grant its user read permission on the configuration entry "
+                                + GatewayParser.GROUP + "/" + gateway)
+                : GatewayObstacles.of(
+                        version,
+                        nodeInfo.namespace(),
+                        secret -> context.secrets().get(secret, caller) != null,
+                        this::isReadable);
     }
 
     NodeInfo nodeInfo() {
@@ -144,6 +163,11 @@ final class ClientResources {
     void describe(XdsClient.Builder description, Collection<AckState> ackStates) {
         if (proxy != null) {
             proxy.describe(description);
+            description.addAllWarnings(gatewayObstacles());
+            if (!gateway.isEmpty() && context.gateways().versionFor(client, nodeInfo.namespace(), gateway) == null) {
+                description.addWarnings(
+                        "has no listeners, because the gateway " + description.getGateway() + " does not exist");
+            }
         } else {
             ackStates.forEach(ackState -> ackState.subscription()
                     .items()
