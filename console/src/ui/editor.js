@@ -31,6 +31,19 @@ const THEME = EditorView.theme({
 });
 
 /**
+ * Replaces the selection with typed text. If Chromium did so itself, it would copy the colour of the replaced text into a
+ * style attribute, which the CSP forbids.
+ */
+const TYPE_OVER_SELECTION = EditorView.domEventHandlers({
+    beforeinput({ inputType, data }, view) {
+        const { state } = view;
+        if (inputType !== "insertText" || data === null || state.readOnly || state.selection.main.empty) return false;
+        view.dispatch(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+        return true;
+    },
+});
+
+/**
  * `<store-editor .value format label ?readonly .problems>` is a text editor. It fires `change` after each edit by the user.
  * Text with CRLF line breaks keeps them. Tab moves the focus, so the editor is no keyboard trap.
  *
@@ -103,6 +116,7 @@ export class EditorElement extends ReactiveElement {
         const extensions = [
             [
                 THEME,
+                TYPE_OVER_SELECTION,
                 lineNumbers(),
                 history(),
                 highlightSpecialChars(),
