@@ -5,6 +5,8 @@ import { EventParser } from "./sse.js";
 const BASE = new URL("../../api/v1/", import.meta.url);
 const TOKEN_KEY = `store.token ${BASE.pathname}`;
 const TIMEOUT_MS = 30_000;
+/** The node sends a heartbeat on an idle stream every 15 s. A stream that misses three has lost its connection. */
+const STREAM_IDLE_MS = 45_000;
 
 /** The token of this tab. It is not a cookie, so the browser never attaches it to a request that another site makes. */
 export const token = new Signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
@@ -65,7 +67,11 @@ export async function* stream(method, request, { signal, lastEventId }) {
     const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
     const parser = new EventParser();
     for (;;) {
-        const { value, done } = await reader.read().catch((failure) => unreachable(failure, signal));
+        const idle = setTimeout(() => reader.cancel(), STREAM_IDLE_MS);
+        const { value, done } = await reader
+            .read()
+            .catch((failure) => unreachable(failure, signal))
+            .finally(() => clearTimeout(idle));
         if (done) return;
         for (const event of parser.push(value)) {
             signal.throwIfAborted();
@@ -98,8 +104,12 @@ async function send(method, request, options, headers) {
             online.value = true;
             return response;
         }
-        // A response without an error object comes from a reverse proxy that cannot reach the node.
+        // A response without an error object comes from a reverse proxy.
         const body = await response.json().catch(() => undefined);
+        if (!body?.error?.code && response.status === 413) {
+            const message = "A reverse proxy refused the request as too large (HTTP 413). Raise its limit to 4 MiB.";
+            throw new ApiError({ code: "INVALID_ARGUMENT", reason: "TOO_LARGE", message });
+        }
         if (!body?.error?.code) return unreachable(`HTTP ${response.status}`, options.signal);
         online.value = true;
         const error = new ApiError(body.error);
