@@ -2,6 +2,7 @@
 import { call, expired, token } from "./api.js";
 import { toBase64 } from "./bytes.js";
 import { Signal } from "./signal.js";
+import { discardAllDrafts } from "./unsaved.js";
 
 /** @typedef {"keys" | "services" | "configuration" | "locks" | "cluster" | "access"} Kind */
 /** @typedef {"read" | "write" | "manage"} Action */
@@ -30,15 +31,21 @@ export async function signIn(credential) {
     // Requests that wait for the sign-in belong to the previous user, and must not run as another one.
     const otherUser = expired.value && identity.value && identity.value.principal !== next.principal;
     token.value = bearer;
-    if (otherUser) return location.reload();
+    if (otherUser) return clearPage();
     setIdentity(next);
     expired.value = false;
 }
 
-/** Revokes the login token, and reloads the page so that none of the user's data stays in memory. */
+/** Revokes the login token, and clears the page. */
 export async function signOut() {
     await call("access/logout", {}, { token: token.value }).catch(() => undefined);
     token.value = "";
+    clearPage();
+}
+
+/** Reloads the page so that no data of the previous user stays in the tab. Drafts may hold secrets too. */
+function clearPage() {
+    discardAllDrafts();
     location.reload();
 }
 
@@ -60,6 +67,16 @@ export function can(action, kind, namespace, name) {
             (clusterWide || namespace === undefined || coversNamespace(grant.namespace || "default", namespace)) &&
             (name === undefined || !grant.names || coversName(grant.names, atob(toBase64(name)))),
     );
+}
+
+/** The namespace to start in: "default", unless the permissions of the user are only in others. */
+export function homeNamespace() {
+    const grants = identity.value?.mode === "ACCESS_MODE_ENFORCE" ? identity.value.grants : [];
+    const patterns = grants
+        .filter((grant) => grant.kind !== "ACCESS_KIND_CLUSTER" && grant.kind !== "ACCESS_KIND_ACCESS")
+        .map((grant) => grant.namespace || "default");
+    if (patterns.some((pattern) => coversNamespace(pattern, "default"))) return "default";
+    return patterns.find((pattern) => !pattern.endsWith("*")) ?? "default";
 }
 
 /**

@@ -2,8 +2,8 @@ import { html, nothing } from "lit";
 import { expired, online, token } from "../core/api.js";
 import { relativeTime } from "../core/format.js";
 import { Query } from "../core/query.js";
-import { href, route } from "../core/router.js";
-import { identity, refreshIdentity } from "../core/session.js";
+import { href, navigate, route } from "../core/router.js";
+import { homeNamespace, identity, refreshIdentity } from "../core/session.js";
 import { View } from "../core/view.js";
 import { empty, errorNotice, loaded, notice, pageHeader } from "../ui/parts.js";
 import { SECTIONS } from "./sections.js";
@@ -30,6 +30,7 @@ class App extends View {
         super();
         this.signingIn = false;
         this.observe(online, expired);
+        identity.subscribe(openHomeNamespace);
         setInterval(refreshTimes, REFRESH_MS);
         // A browser does not repeat a failed import, so the view needs a new page once the node is back.
         online.subscribe((reachable) => reachable && this.#module.error && location.reload());
@@ -76,6 +77,13 @@ class App extends View {
             return this.#current.element;
         });
     }
+}
+
+/** Takes a user who has no permission in the default namespace from its overview to that of their own. */
+function openHomeNamespace() {
+    const { view, namespace } = route.value;
+    const ns = homeNamespace();
+    if (view === "" && namespace === "default" && ns !== namespace) navigate(href("", { ns }), { replace: true });
 }
 
 function refreshTimes() {

@@ -3,12 +3,13 @@ import { live } from "lit/directives/live.js";
 import { call, token } from "../core/api.js";
 import { Query } from "../core/query.js";
 import { href, navigate, route } from "../core/router.js";
-import { identity, signOut } from "../core/session.js";
+import { identity } from "../core/session.js";
 import { View } from "../core/view.js";
 import { openDialog } from "../ui/dialog.js";
 import { icon } from "../ui/icons.js";
 import { field, inputValue } from "../ui/parts.js";
 import { visibleSections } from "./sections.js";
+import { confirmSignOut } from "./sign-out.js";
 import { theme, toggleTheme } from "./theme.js";
 
 /** The value of the option that asks for a namespace. No namespace has this name. */
@@ -103,7 +104,7 @@ class Sidebar extends View {
         const detail =
             caller.mode === "ACCESS_MODE_OFF" ? "Access control is off" : caller.roles.join(", ") || "No roles";
         const action = token.value
-            ? html`<button class="ghost" @click=${signOut}>${icon("exit")}Sign out</button>`
+            ? html`<button class="ghost" @click=${confirmSignOut}>${icon("exit")}Sign out</button>`
             : html`<button class="ghost" @click=${() => this.dispatchEvent(new Event("sign-in"))}>
                   ${icon("user")}Sign in
               </button>`;

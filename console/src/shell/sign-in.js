@@ -1,8 +1,9 @@
 import { html, nothing } from "lit";
-import { expired, token } from "../core/api.js";
+import { expired } from "../core/api.js";
 import { Component } from "../core/element.js";
 import { identity, signIn } from "../core/session.js";
 import { errorNotice, field, notice, segmented } from "../ui/parts.js";
+import { confirmSignOut } from "./sign-out.js";
 
 /**
  * The sign-in dialog. It opens above the current view, so text that the user was editing stays. It fires `close` after a
@@ -52,11 +53,6 @@ class SignIn extends Component {
         this.busy = false;
     }
 
-    #signOut() {
-        token.value = "";
-        location.reload();
-    }
-
     render() {
         const methods = { password: "Password", token: "Token" };
         return html`<dialog class="sign-in" aria-labelledby="sign-in-title" @close=${this.#dismissed}>
@@ -71,7 +67,7 @@ class SignIn extends Component {
                 </div>
                 <div class="dialog-actions">
                     ${this.optional ? html`<button type="button" @click=${() => this.querySelector("dialog")?.close()}>Cancel</button>` : nothing}
-                    ${expired.value ? html`<button type="button" @click=${this.#signOut}>Sign out</button>` : nothing}
+                    ${expired.value ? html`<button type="button" @click=${confirmSignOut}>Sign out</button>` : nothing}
                     <button class="primary" aria-disabled=${this.busy}>Sign in</button>
                 </div>
             </form>

@@ -1,26 +1,19 @@
 // Unpublished edits. They are kept in the tab's session storage, so they survive navigation, a reload and a new sign-in.
 // Entries may hold secrets, so drafts are not written to local storage, which outlives the session.
 import { identity } from "../../core/session.js";
+import { DRAFT_PREFIX, storedDraftKeys, trackDrafts } from "../../core/unsaved.js";
 import { pathOf } from "./entry.js";
 
 /** @typedef {import("./entry.js").Key} Key */
 /** @typedef {{base: import("./entry.js").Head, content: import("./entry.js").Content}} Draft */
 
-const PREFIX = `store.draft ${location.pathname} `;
-
 /** @type {Map<string, Draft>} */
-const drafts = new Map(
-    Object.keys(sessionStorage)
-        .filter((id) => id.startsWith(PREFIX))
-        .map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]),
-);
-
-// Closing the tab discards its session storage.
-addEventListener("beforeunload", (event) => drafts.size > 0 && event.preventDefault());
+const drafts = new Map(storedDraftKeys().map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]));
+trackDrafts(drafts);
 
 /** @param {string} namespace */
 function scope(namespace) {
-    return `${PREFIX}${JSON.stringify([identity.value?.principal, namespace])} `;
+    return `${DRAFT_PREFIX}${JSON.stringify([identity.value?.principal, namespace])} `;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { trackDrafts } from "../../core/unsaved.js";
 import { chooseFormat, formatsOf, fromEditable, jsonProblem, toEditable } from "./values.js";
 
 /** @typedef {import("./values.js").Format} Format */
@@ -7,11 +8,7 @@ import { chooseFormat, formatsOf, fromEditable, jsonProblem, toEditable } from "
  * @type {Map<string, Draft>}
  */
 const drafts = new Map();
-
-addEventListener(
-    "beforeunload",
-    (event) => [...drafts.values()].some((draft) => draft.edited) && event.preventDefault(),
-);
+trackDrafts(drafts);
 
 /** An unsaved value, with the entry from which the edit started. */
 export class Draft {

@@ -1,9 +1,15 @@
 import { html } from "lit";
-import uPlot from "uplot";
 import { Component, loadStyles } from "../../core/element.js";
+import { Signal } from "../../core/signal.js";
 import { theme } from "../../shell/theme.js";
 
-await loadStyles(new URL("uPlot.min.css", import.meta.resolve("uplot")).href);
+/** @import uPlot from "uplot" */
+
+/** The library is as large as the rest of the view, so the view appears first and the lines follow. */
+const library = new Signal(/** @type {typeof uPlot | undefined} */ (undefined));
+void Promise.all([import("uplot"), loadStyles(new URL("uPlot.min.css", import.meta.resolve("uplot")).href)]).then(
+    ([module]) => (library.value = module.default),
+);
 
 /**
  * @typedef {object} ChartData
@@ -37,7 +43,7 @@ export class Chart extends Component {
         /** @type {ChartData} */
         this.data = { times: [], series: [], format: String };
         this.label = "";
-        this.observe(theme);
+        this.observe(theme, library);
     }
 
     connectedCallback() {
@@ -96,10 +102,10 @@ export class Chart extends Component {
         const key = JSON.stringify([theme.value, series.map((line) => line.name)]);
         if (this.#plot && key === this.#plotKey) {
             if (changed.has("data")) this.#plot.setData(data);
-        } else if (this.isConnected) {
+        } else if (this.isConnected && library.value) {
             this.#plot?.destroy();
             this.#plotKey = key;
-            this.#plot = new uPlot(this.#options(), data, /** @type {HTMLElement} */ (this.firstElementChild));
+            this.#plot = new library.value(this.#options(), data, /** @type {HTMLElement} */ (this.firstElementChild));
         }
     }
 

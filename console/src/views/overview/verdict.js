@@ -28,7 +28,7 @@ export function verdict(reports, recent) {
 /** The banner while the node that serves the console does not respond. An old verdict would mislead. */
 export function unknownVerdict() {
     const advice =
-        "This node does not respond, so the figures below are old. Open the console on another member, or ask them all:";
+        "This node does not respond, so the values below are out of date. Open the console on another member, or query all members with this command.";
     return banner("warning", { title: "The state of the cluster is unknown", advice, command: "store status" }, []);
 }
 
