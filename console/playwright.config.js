@@ -2,7 +2,12 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "@playwright/test";
 
-const chromium = process.env.CHROMIUM ?? execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim();
+// The headless shell is Chromium without its windows and toolbars, which each test would otherwise start anew.
+const chromium =
+    process.env.CHROMIUM ??
+    execFileSync("sh", ["-c", "command -v chromium-headless-shell || command -v chromium"], {
+        encoding: "utf8",
+    }).trim();
 
 export default defineConfig({
     testDir: "test",

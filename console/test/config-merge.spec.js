@@ -4,7 +4,8 @@ import { seededRandom } from "./support/random.js";
 
 test("a merge applies changes of different lines, and marks changes of the same line", () => {
     expect(mergeText("a\nb\nc", "A\nb\nc", "a\nB\nc")).toBe("A\nB\nc");
-    expect(mergeText("a\r\nb\r\n", "A\r\nb\r\n", "A\r\n")).toBe("A\r\n");
+    expect(mergeText("a\r\nb\r\nc\r\n", "A\r\nb\r\nc\r\n", "A\r\nb\r\n")).toBe("A\r\nb\r\n");
+    expect(findConflicts(mergeText("a\nb\n", "A\nb\n", "A\n"))).toMatchObject([{ mine: "A\nb\n", theirs: "A\n" }]);
     expect(findConflicts(mergeText("a\nb\n", "a\nx\n", "a\n"))).toMatchObject([{ line: 2, mine: "x\n", theirs: "" }]);
     expect(findConflicts(mergeText("a\n", "a\nx", "a\ny\n"))).toMatchObject([{ mine: "x\n", theirs: "y\n" }]);
 });

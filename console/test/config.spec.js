@@ -1,10 +1,12 @@
 import { readFile } from "node:fs/promises";
 import {
     base64,
+    button,
     call,
     expect,
     expectAccessible,
     HOSTILE,
+    link,
     setEditorText,
     spawnCli,
     test as base,
@@ -24,9 +26,6 @@ const test = base.extend({
         }),
     stored: ({ namespace }, use) => use(async () => text((await call("config/get", { namespace, key })).entry.content)),
 });
-
-const button = (scope, name) => scope.getByRole("button", { name, exact: true });
-const link = (scope, name) => scope.getByRole("link", { name, exact: true });
 
 async function confirm(page, name, reason) {
     await page.getByRole("dialog").getByLabel("Reason").fill(reason);

@@ -1,9 +1,11 @@
 import {
     base64,
+    button,
     call,
     expect,
     expectAccessible,
     HOSTILE,
+    link,
     setEditorText,
     test,
     text,
@@ -22,8 +24,6 @@ function store(namespace) {
     };
 }
 
-const link = (scope, name) => scope.getByRole("link", { name, exact: true });
-const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 const editor = (page) => page.locator("store-editor");
 
 test("keys are browsed, searched and deleted by prefix, and the list stays live", async ({ page, open, namespace }) => {

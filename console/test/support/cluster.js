@@ -44,3 +44,7 @@ export function base64(text) {
 export function text(encoded) {
     return Buffer.from(encoded, "base64").toString();
 }
+
+export function put(namespace, key, value = "") {
+    return call("kv/put", { namespace, put: { key: base64(key), value: base64(value) } });
+}

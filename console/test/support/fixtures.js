@@ -44,6 +44,18 @@ export const test = base.extend({
         }),
 });
 
+export const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+export const link = (scope, name) => scope.getByRole("link", { name, exact: true });
+export const heading = (scope, name) => scope.getByRole("heading", { name, exact: true });
+
+/** Fills in the open sign-in dialog. */
+export async function signInWithToken(page, token) {
+    const dialog = page.getByRole("dialog", { name: "Sign in to Store" });
+    await button(dialog, "Token").click();
+    await dialog.getByLabel("Token").fill(token);
+    await button(dialog, "Sign in").click();
+}
+
 /** Returns a new token with the given roles. */
 export async function tokenFor(...roles) {
     return (await call("access/create-token", { name: `${roles[0]}-${randomBytes(3).toString("hex")}`, roles })).secret;

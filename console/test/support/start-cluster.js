@@ -23,6 +23,9 @@ export default async function startCluster() {
         process.env.STORE_TOKEN = (
             await call("access/create-token", { name: "admin", roles: ["administrator"] })
         ).secret;
+        // The shortest lifetime is a minute, which passes while other tests run.
+        const expiring = await call("access/create-token", { name: "short-lived", roles: ["reader"], ttl_ms: "60000" });
+        process.env.STORE_TEST_EXPIRING_TOKEN = expiring.secret;
         await call("access/set-access-mode", { mode: "ACCESS_MODE_ENFORCE" });
     } catch (failure) {
         await destroy().catch(console.error);

@@ -1,0 +1,63 @@
+import {
+    base64,
+    button,
+    call,
+    expect,
+    expectAccessible,
+    heading,
+    HOSTILE,
+    link,
+    put,
+    test,
+} from "./support/fixtures.js";
+
+const names = (page) => page.getByRole("list", { name: "Events" }).getByRole("link");
+
+test("events arrive live, and are filtered, paused and paged", async ({ page, open, namespace }) => {
+    await open("events");
+    await expect(heading(page, "Nothing has changed recently")).toBeVisible();
+    await put(namespace, HOSTILE);
+    const instance = { service: "cart", node: "host-1", id: "cart-1", address: "192.0.2.1" };
+    await call("discovery/register", { namespace, instance });
+    await call("config/publish", {
+        namespace,
+        drafts: [{ key: { group: "cart", name: "a.txt" }, content: base64("a") }],
+    });
+    await expect(names(page)).toHaveText(["cart/a.txt", "cart", HOSTILE]);
+    await expect(page.getByRole("listitem").nth(1)).toContainText(/cart-1 registered at 192.0.2.1.*token:admin/s);
+    await expectAccessible(page);
+
+    await page.getByRole("searchbox").fill("cart");
+    await expect(names(page)).toHaveText(["cart/a.txt", "cart"]);
+    await button(page, "Keys").click();
+    await expect(heading(page, "No recent event matches")).toBeVisible();
+    await put(namespace, "other");
+    await put(`${namespace}-b`, "cart/elsewhere");
+    await put(namespace, "cart/first");
+    await expect(names(page)).toHaveText(["cart/first"]);
+
+    await button(page, "Pause").click();
+    const then = Array.from({ length: 100 }, (_, i) => ({ put: { key: base64(`cart/${i}`) } }));
+    await call("kv/txn", { namespace, txn: { then } });
+    await expect(page.getByText("Paused · 100 new events")).toBeVisible();
+    await expect(names(page)).toHaveCount(1);
+    await button(page, "Resume").click();
+    await expect(names(page)).toHaveCount(100);
+    await link(page, "Older events").click();
+    await expect(names(page)).toHaveText(["cart/first"]);
+
+    await page.getByLabel("All namespaces").check();
+    await page.getByRole("searchbox").fill("cart/elsewhere");
+    await link(page, "cart/elsewhere").first().click();
+    await expect(heading(page, "cart/elsewhere")).toBeVisible();
+    await expect(page.getByRole("combobox", { name: "Namespace" })).toHaveValue(`${namespace}-b`);
+});
+
+test("a stream without heartbeats is replaced", async ({ page, open, namespace }) => {
+    await page.clock.install();
+    await open("events");
+    await expect(heading(page, "Nothing has changed recently")).toBeVisible();
+    await Promise.all([page.waitForRequest("**/events/watch"), page.clock.fastForward(60_000)]);
+    await put(namespace, "later");
+    await expect(names(page)).toHaveText(["later"]);
+});
