@@ -23,3 +23,10 @@ scrape_configs:
     relabel_configs:
       - source_labels: [__meta_store_service]
         target_label: service
+  - job_name: proxies
+    http_sd_configs:
+      - url: https://127.0.0.1:7400/sd/prometheus/proxies
+        tls_config:
+          ca_file: ca.pem
+        authorization:
+          credentials_file: prometheus.token

@@ -15,3 +15,6 @@ scrape_configs:
         target_label: service
       - source_labels: [__meta_store_zone]
         target_label: zone
+  - job_name: proxies
+    http_sd_configs:
+      - url: http://127.0.0.1:7400/sd/prometheus/proxies

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Ports;
+import dev.store.jepsen.proxy.Postgres;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,13 +14,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A running Patroni with a real PostgreSQL. */
 final class Patroni implements AutoCloseable {
@@ -37,9 +36,9 @@ final class Patroni implements AutoCloseable {
     /** @param store the YAML section that connects Patroni to Store */
     Patroni(Path directory, String scope, String name, String store) throws IOException {
         this.directory = directory;
-        this.home = createHome(directory, scope + "-" + name);
+        this.home = Postgres.createHome(directory, scope + "-" + name);
         this.settings = Files.writeString(home.resolve("patroni.yml"), yaml(scope, name, store));
-        this.command = new ExternalCommand(asPostgres(program("patroni")), directory, Map.of());
+        this.command = new ExternalCommand(Postgres.asPostgres(program("patroni")), directory, Map.of());
         this.running = command.start(settings.toString());
     }
 
@@ -130,44 +129,12 @@ final class Patroni implements AutoCloseable {
                     superuser: {username: postgres, password: secret}
                     replication: {username: replicator, password: secret}
                   parameters: {unix_socket_directories: %4$s}
-                """.formatted(restPort, store, postgresPort, home, postgresPrograms(), scope, name);
+                """.formatted(restPort, store, postgresPort, home, Postgres.postgresPrograms(), scope, name);
     }
 
     private static String program(String name) {
         Optional<Path> found = ExternalCommand.find(name).findFirst();
         assertTrue(found.isPresent(), name + " is not on the PATH (expected: the package patroni)");
         return found.orElseThrow().toString();
-    }
-
-    /** PostgreSQL refuses to run as root. */
-    private static List<String> asPostgres(String program) {
-        return isRoot()
-                ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", program)
-                : List.of(program);
-    }
-
-    private static boolean isRoot() {
-        return System.getProperty("user.name").equals("root");
-    }
-
-    private static Path postgresPrograms() throws IOException {
-        Path all = Path.of("/usr/lib/postgresql");
-        assertTrue(Files.isDirectory(all), "no PostgreSQL in /usr/lib/postgresql (expected: the package postgresql)");
-        try (Stream<Path> versions = Files.list(all)) {
-            return versions.map(version -> version.resolve("bin"))
-                    .filter(bin -> Files.isExecutable(bin.resolve("postgres")))
-                    .max(Path::compareTo)
-                    .orElseThrow();
-        }
-    }
-
-    private static Path createHome(Path directory, String name) throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path home = Files.createDirectory(directory.resolve(name));
-        if (isRoot()) {
-            var accounts = home.getFileSystem().getUserPrincipalLookupService();
-            Files.setOwner(home, accounts.lookupPrincipalByName("postgres"));
-        }
-        return home;
     }
 }

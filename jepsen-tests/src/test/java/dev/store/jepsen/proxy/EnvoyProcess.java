@@ -3,30 +3,34 @@ package dev.store.jepsen.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Ports;
 import dev.store.jepsen.differential.PeerProcess;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** A real Envoy that was started with a bootstrap file, plus an admin port. */
+/** A real Envoy that was started with a bootstrap file, and has an admin socket. */
 public final class EnvoyProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final HttpClient ADMIN =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private final int adminPort = Ports.free();
+    private final Path adminSocket;
     private final PeerProcess process;
 
     /** Starts Envoy, and does not wait for it. */
     public EnvoyProcess(Path bootstrap) {
-        String admin = "{admin: {address: {socket_address: {address: 127.0.0.1, port_value: " + adminPort + "}}}}";
+        adminSocket = adminSocket(bootstrap);
+        String admin = "{admin: {address: {pipe: {path: " + adminSocket + "}}}}";
         List<String> command = List.of(
                 PeerProcess.program("envoy"),
                 "-c",
@@ -59,13 +63,27 @@ public final class EnvoyProcess implements AutoCloseable {
         assertThat(process.isAlive()).as(this::logTail).isTrue();
     }
 
-    /** The body of a page of the admin port. */
+    /** The body of a page of the admin interface. */
     public String admin(String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + path))
-                .build();
-        return ADMIN.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        try (SocketChannel admin = SocketChannel.open(UnixDomainSocketAddress.of(adminSocket))) {
+            admin.write(StandardCharsets.UTF_8.encode(
+                    "GET " + path + " HTTP/1.1\r\nhost: admin\r\nconnection: close\r\n\r\n"));
+            String response = new String(Channels.newInputStream(admin).readAllBytes(), StandardCharsets.UTF_8);
+            // Only the head and the sizes of chunks end with CRLF.
+            return response.substring(response.indexOf("\r\n\r\n") + 2).replaceAll("\r\n([0-9a-f]+\r\n)?", "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The socket that a file with {@code --metrics} names, or else a new one. */
+    private static Path adminSocket(Path bootstrap) {
+        try {
+            Matcher named = Pattern.compile("\"(/[^\"]+\\.sock)\"").matcher(Files.readString(bootstrap));
+            return Path.of(named.find() ? named.group(1) : "/tmp/envoy-" + UUID.randomUUID() + ".sock");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Fails if Envoy has rejected any update since it started. */
@@ -87,5 +105,6 @@ public final class EnvoyProcess implements AutoCloseable {
     @Override
     public void close() {
         process.close();
+        adminSocket.toFile().deleteOnExit();
     }
 }

@@ -25,6 +25,7 @@ import dev.store.server.compat.xds.v3.LocalRateLimit;
 import dev.store.server.compat.xds.v3.NetworkRbac;
 import dev.store.server.compat.xds.v3.OpenTelemetryAccessLogConfig;
 import dev.store.server.compat.xds.v3.OpenTelemetryConfig;
+import dev.store.server.compat.xds.v3.ParentBasedSamplerConfig;
 import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
 import dev.store.server.compat.xds.v3.Random;
 import dev.store.server.compat.xds.v3.RingHash;
@@ -56,6 +57,7 @@ public final class ResourceText {
                             HttpRbac.RBAC.getDescriptor(),
                             NetworkRbac.RBAC.getDescriptor(),
                             TcpProxy.getDescriptor(),
+                            ParentBasedSamplerConfig.getDescriptor(),
                             FileAccessLog.getDescriptor(),
                             StdoutAccessLog.getDescriptor(),
                             OpenTelemetryAccessLogConfig.getDescriptor(),

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 
 /** Gives tests the descriptors of Envoy's published API, and those of the subset that Store uses. */
 final class EnvoyApi {
+    /** The API library is older than these messages. {@code ProxyTelemetryIT} checks them with the real Envoy. */
+    private static final String NEWER_FILE = "envoy/trace_samplers.proto";
+
     private EnvoyApi() {}
 
     private static void add(Map<String, Descriptor> to, Descriptor message) {
@@ -50,7 +53,7 @@ final class EnvoyApi {
         return storeMessages.values();
     }
 
-    /** The proto files of Store's subset. */
+    /** The proto files of Store's subset that the API library also has. */
     static Collection<FileDescriptor> files() {
         Map<String, FileDescriptor> files = new TreeMap<>();
         try (Stream<Path> classes = Files.list(
@@ -68,6 +71,7 @@ final class EnvoyApi {
         } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
             throw new LinkageError("cannot load the server's xDS messages", e);
         }
+        files.remove(NEWER_FILE);
         return files.values();
     }
 }

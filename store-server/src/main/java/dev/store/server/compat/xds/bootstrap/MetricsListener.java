@@ -28,6 +28,9 @@ public final class MetricsListener {
      * own label stops at the first dot of a service name.
      */
     public static String statName(ResourceName cluster) {
+        if (cluster.service().isEmpty()) {
+            return cluster.written().replaceAll("[./]", "_");
+        }
         return cluster.namespace() + "/" + cluster.service() + "/" + cluster.port()
                 + cluster.written().substring(cluster.base().length()) + ";";
     }

@@ -37,8 +37,8 @@ public record TelemetryOptions(
     /** The cluster of the collector, under a name that no service can have. */
     public static final String COLLECTOR_CLUSTER = "store+otlp";
 
-    /** Envoy samples in steps of one in 10,000, so a smaller ratio would mean 0. */
-    private static final double MIN_RATIO = 0.0001;
+    /** Envoy samples in steps of one in a million, so a smaller ratio would mean 0. */
+    private static final double MIN_RATIO = 0.000_001;
 
     /** Fits {@code sockaddr_un} on Linux and macOS. */
     private static final int SOCKET_BYTES = 100;
@@ -66,7 +66,7 @@ public record TelemetryOptions(
         checkLogs(given);
         double ratio = given.hasTraceRatio() ? given.getTraceRatio() : 1;
         if (ratio != 0 && !(ratio >= MIN_RATIO && ratio <= 1)) {
-            throw XdsBootstrapFile.invalid("trace_ratio", Double.toString(ratio), "0, or 0.0001 to 1");
+            throw XdsBootstrapFile.invalid("trace_ratio", Double.toString(ratio), "0, or 0.000001 to 1");
         }
         if (given.getOtlp().isEmpty()
                 && (given.hasTraceRatio() || given.getAccessLogsList().contains(OTLP))) {

@@ -10,16 +10,19 @@ import dev.store.server.compat.xds.v3.ApiVersion;
 import dev.store.server.compat.xds.v3.CommonGrpcAccessLogConfig;
 import dev.store.server.compat.xds.v3.FileAccessLog;
 import dev.store.server.compat.xds.v3.FilterChain;
+import dev.store.server.compat.xds.v3.FractionalPercent;
 import dev.store.server.compat.xds.v3.GrpcService;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import dev.store.server.compat.xds.v3.KeyValueList;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.OpenTelemetryAccessLogConfig;
 import dev.store.server.compat.xds.v3.OpenTelemetryConfig;
-import dev.store.server.compat.xds.v3.Percent;
+import dev.store.server.compat.xds.v3.ParentBasedSamplerConfig;
 import dev.store.server.compat.xds.v3.StdoutAccessLog;
 import dev.store.server.compat.xds.v3.TcpProxy;
+import dev.store.server.compat.xds.v3.TraceIdRatioBasedSamplerConfig;
 import dev.store.server.compat.xds.v3.TrafficDirection;
+import dev.store.server.compat.xds.v3.TypedExtensionConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +34,8 @@ import java.util.TreeMap;
  * @param service the name of the proxy in logs and traces
  */
 record ListenerTelemetry(TelemetryOptions options, String namespace, String service) {
+    private static final int MILLION = 1_000_000;
+
     Listener addTo(Listener listener) {
         Listener.Builder result = listener.toBuilder();
         for (FilterChain.Builder chain : result.getFilterChainsBuilderList()) {
@@ -59,17 +64,36 @@ record ListenerTelemetry(TelemetryOptions options, String namespace, String serv
     }
 
     private void trace(HttpConnectionManager.Tracing.Builder tracing, TrafficDirection direction) {
-        tracing.setRandomSampling(Percent.newBuilder().setValue(options.traceRatio() * 100))
-                // Otherwise the header x-client-trace-id would override the ratio.
-                .setClientSampling(Percent.getDefaultInstance())
-                // A gateway is both a server and a client. A sidecar has a listener for each role.
-                .setSpawnUpstreamSpan(BoolValue.of(direction == TrafficDirection.UNSPECIFIED))
+        // A gateway is both a server and a client. A sidecar has a listener for each role.
+        tracing.setSpawnUpstreamSpan(BoolValue.of(direction == TrafficDirection.UNSPECIFIED))
                 .getProviderBuilder()
                 .setName("envoy.tracers.opentelemetry")
                 .setTypedConfig(Any.pack(OpenTelemetryConfig.newBuilder()
                         .setGrpcService(collector())
                         .setServiceName(service)
+                        .setSampler(sampler())
                         .build()));
+    }
+
+    /**
+     * Follows the decision in {@code traceparent}, and applies the ratio only to new traces. With Envoy's {@code random_sampling}, each proxy
+     * would sample again, and cut traces short.
+     */
+    private TypedExtensionConfig sampler() {
+        FractionalPercent.Builder share = FractionalPercent.newBuilder()
+                .setNumerator((int) Math.round(options.traceRatio() * MILLION))
+                .setDenominator(FractionalPercent.DenominatorType.MILLION);
+        TypedExtensionConfig ratio = sampler(
+                "trace_id_ratio_based",
+                TraceIdRatioBasedSamplerConfig.newBuilder().setSamplingPercentage(share));
+        return sampler("parent_based", ParentBasedSamplerConfig.newBuilder().setWrappedSampler(ratio));
+    }
+
+    private static TypedExtensionConfig sampler(String name, Message.Builder config) {
+        return TypedExtensionConfig.newBuilder()
+                .setName("envoy.tracers.opentelemetry.samplers." + name)
+                .setTypedConfig(Any.pack(config.build()))
+                .build();
     }
 
     private List<AccessLog> logs(AccessLogFormat format) {

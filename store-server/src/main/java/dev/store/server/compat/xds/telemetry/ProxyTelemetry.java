@@ -61,9 +61,7 @@ public final class ProxyTelemetry {
             return resources.derived(
                     kind, resource, listeners, () -> listeners.addTo(unpack(resource.resource(), Listener.class)));
         }
-        if (kind == ResourceKind.CLUSTER
-                && options.metrics() != null
-                && !name.service().isEmpty()) {
+        if (kind == ResourceKind.CLUSTER && options.metrics() != null) {
             String statName = MetricsListener.statName(name);
             return resources.derived(
                     kind, resource, statName, () -> unpack(resource.resource(), Cluster.class).toBuilder()
