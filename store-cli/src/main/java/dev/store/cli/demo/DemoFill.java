@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "fill",
         header = "Fill an unused namespace with the sample data of a shop, for exploring the console.",
         description = {
-            "Creates services, a traffic policy, configuration with history and a canary release, keys, locks and a quota.",
+            "Creates services, traffic policies, a gateway, configuration with a canary release, keys, locks and a quota.",
             "Also creates users, roles and a token whose names start with \"demo-\". They have no usable credentials.",
             "The command can be repeated. The data stays until you run: store demo clear"
         },

@@ -148,36 +148,7 @@ final class SampleEntries {
                     countries = ["ES", "FR", "IT"]
                     """,
                     List.of()),
-            new Entry(
-                    "store.traffic/payments",
-                    ConfigType.CONFIG_TYPE_YAML,
-                    "payments-team",
-                    "Canary of version 2.8.0",
-                    """
-                    service: payments
-                    timeout: 4s
-                    retry: {attempts: 2, on: [connect-failure]}
-                    subsets:
-                      stable: {version: 2.7.0}
-                      canary: {version: 2.8.0}
-                    routes:
-                      - name: testers
-                        match: {headers: {x-canary: yes}}
-                        target: {subset: canary}
-                      - name: refunds
-                        match: {pathPrefix: /refunds}
-                        target: {subset: stable}
-                        timeout: 10s
-                      - name: all
-                        targets:
-                          - {subset: stable, weight: 99}
-                          - {subset: canary, weight: 1}
-                    """,
-                    List.of(new Edit(
-                            "payments-team",
-                            "No errors at 1 percent; raise the canary to 10",
-                            "99}\n      - {subset: canary, weight: 1}",
-                            "90}\n      - {subset: canary, weight: 10}"))));
+SampleTraffic.PAYMENTS, SampleTraffic.ORDERS, SampleTraffic.GATEWAY);
 
     private SampleEntries() {}
 }
