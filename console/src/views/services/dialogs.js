@@ -1,0 +1,183 @@
+// The dialogs that change an instance or delete a service.
+import { html, nothing } from "lit";
+import { call } from "../../core/api.js";
+import { count, printable } from "../../core/format.js";
+import { href, navigate, route } from "../../core/router.js";
+import { openDialog } from "../../ui/dialog.js";
+import { icon } from "../../ui/icons.js";
+import { field, inputValue, notice } from "../../ui/parts.js";
+import { toast } from "../../ui/toast.js";
+import { addressOf, weightOf } from "./describe.js";
+import { isAvailable } from "./health.js";
+
+/** @typedef {import("./registry.js").Registered} Registered */
+
+/**
+ * A dialog for an instance. `others` are the other available instances of its service.
+ * @typedef {(state: Registered, others: Registered[]) => Promise<unknown>} Action
+ */
+
+const MAX_WEIGHT = 6_553_500;
+
+/**
+ * @param {Registered} state
+ * @param {Registered[]} instances all instances of the service
+ * @param {boolean} [compact] for a row of a table
+ */
+export function instanceActions(state, instances, compact = false) {
+    /** @type {(label: string, action: Action, content?: unknown) => unknown} */
+    const button = (label, action, content = label) => {
+        const open = () =>
+            action(
+                state,
+                instances.filter((other) => other !== state && isAvailable(other)),
+            );
+        const classes = `${compact ? "small" : ""} ${action === deregister ? "danger" : ""}`;
+        return html`<button class=${classes} title=${label} aria-label="${label} ${state.instance.id}" @click=${open}>
+            ${content}
+        </button>`;
+    };
+    return html`${state.instance.draining && !state.drained_by_node ? button("Undrain", undrain) : button("Drain", drain)}
+    ${button("Weight", setWeight)}
+    ${button("Deregister", deregister, html`${icon("trash")}${compact ? nothing : "Deregister"}`)}`;
+}
+
+/** @param {Api<"Instance">} instance */
+function requestFor({ service, node, id }) {
+    return { namespace: route.value.namespace, ref: { service, node, id } };
+}
+
+/** @param {Api<"Instance">} instance */
+function location(instance) {
+    return html`<strong>${printable(addressOf(instance))}</strong> on ${printable(instance.node)}`;
+}
+
+/**
+ * Says what the service is left with once an instance gets no requests.
+ * @param {Registered} state
+ * @param {Registered[]} others
+ */
+function remainder(state, others) {
+    const { service, version } = state.instance;
+    if (!others.length)
+        return notice("warning", `${service} has no other available instance, so requests to it will fail.`);
+    const left = `${service} keeps ${count(others.length, "available instance")}`;
+    if (version && isAvailable(state) && !others.some(({ instance }) => instance.version === version))
+        return notice(
+            "warning",
+            `${left}, but none of version ${printable(version)}. Requests that are routed to this version will fail.`,
+        );
+    return notice("info", `${left}.`);
+}
+
+/**
+ * @param {Api<"Instance">} instance
+ * @param {{draining?: boolean, weight?: number}} changes
+ * @param {string} result
+ */
+async function update(instance, changes, result) {
+    await call("discovery/update-instance", { ...requestFor(instance), ...changes });
+    toast(`${printable(instance.id)} ${result}.`);
+}
+
+/** @type {Action} */
+function drain(state, others) {
+    const { instance } = state;
+    return openDialog({
+        title: `Drain ${printable(instance.id)}?`,
+        body: () =>
+            html`<p>${location(instance)} stays registered, but gets no new requests until you undrain it.</p>
+                ${remainder(state, others)}`,
+        confirm: "Drain",
+        danger: true,
+        submit: () => update(instance, { draining: true }, "is draining"),
+    });
+}
+
+/** @type {Action} */
+function undrain({ instance, node }) {
+    return openDialog({
+        title: `Undrain ${printable(instance.id)}?`,
+        body: () =>
+            html`<p>${location(instance)} gets requests again while it is healthy.</p>
+                ${node?.instance?.draining ? notice("warning", "Its node is draining too, and must be undrained separately.") : nothing}`,
+        confirm: "Undrain",
+        submit: () => update(instance, { draining: false }, "was undrained"),
+    });
+}
+
+/** @type {Action} */
+function setWeight({ instance }, others) {
+    const rest = others.reduce((sum, other) => sum + weightOf(other.instance), 0);
+    let weight = weightOf(instance);
+    return openDialog({
+        title: `Weight of ${printable(instance.id)}`,
+        body: (render) => {
+            /** @param {Event} event */
+            const onInput = (event) => {
+                weight = Number(inputValue(event));
+                render();
+            };
+            const hint =
+                weight >= 1
+                    ? `${Number(((100 * weight) / (weight + rest)).toPrecision(3))}% of the total weight, beside ${count(others.length, "other available instance")}.`
+                    : "The smallest weight is 1. To stop all requests, drain the instance.";
+            return field(
+                "Weight",
+                html`<input
+                    type="number"
+                    required
+                    min="1"
+                    max=${MAX_WEIGHT}
+                    value=${weightOf(instance)}
+                    @input=${onInput}
+                />`,
+                hint,
+            );
+        },
+        confirm: "Set weight",
+        submit: () => update(instance, { weight }, `now has the weight ${weight}`),
+    });
+}
+
+/** @type {Action} */
+function deregister(state, others) {
+    const { instance, checks } = state;
+    return openDialog({
+        title: `Deregister ${printable(instance.id)}?`,
+        body: () =>
+            html`<p>
+                    This removes
+                    ${location(instance)}${checks.length ? `, with its ${count(checks.length, "check")}` : ""}. The
+                    process is not stopped.
+                    ${Number(instance.ttl_ms) ? "If it still sends heartbeats, it will register again. To keep requests away from it, drain it instead." : nothing}
+                </p>
+                ${remainder(state, others)}`,
+        confirm: "Deregister",
+        danger: true,
+        submit: async () => {
+            const { found } = await call("discovery/deregister", requestFor(instance));
+            toast(`${printable(instance.id)} was ${found ? "" : "already "}deregistered.`);
+            if (route.value.params.id) navigate(href("services", { service: instance.service }), { replace: true });
+        },
+    });
+}
+
+/** @param {string} service */
+export function deleteService(service) {
+    return openDialog({
+        title: `Delete ${service}?`,
+        body: () =>
+            html`<p>
+                The service has no instances. This removes its name, and its settings for protection and load balancing.
+                A traffic policy is not deleted.
+            </p>`,
+        confirm: "Delete",
+        danger: true,
+        submit: async () => {
+            await call("discovery/forget-service", { namespace: route.value.namespace, service });
+            toast(`Deleted ${service}.`);
+            navigate(href("services"), { replace: true });
+        },
+    });
+}

@@ -1,0 +1,78 @@
+import { html, nothing } from "lit";
+import { call } from "../../core/api.js";
+import { Query } from "../../core/query.js";
+import { href } from "../../core/router.js";
+import { View } from "../../core/view.js";
+import { icon } from "../../ui/icons.js";
+import { loaded, pageHeader } from "../../ui/parts.js";
+import { hostName, listenerName } from "./describe.js";
+import { stateBadge } from "./health.js";
+import { emptyCard, filteredTable, inNamespace, sectionTabs, tags } from "./parts.js";
+import { GATEWAY, mayAccess, refreshOnPublication } from "./policies.js";
+
+/** The gateways of the namespace. */
+class GatewayList extends View {
+    #gateways = new Query(
+        this,
+        () => ({ namespace: this.namespace }),
+        (request, signal) => call("gateway/get", request, { signal }),
+    );
+
+    constructor() {
+        super();
+        refreshOnPublication(this, this.#gateways);
+    }
+
+    render() {
+        const writable = mayAccess("write", { group: GATEWAY, name: "" });
+        const create = html`<a class="button primary" href=${href("config", { tab: "new", group: GATEWAY })}
+            >${icon("plus")}New gateway</a
+        >`;
+        const none = emptyCard({
+            icon: "globe",
+            title: "No gateways yet",
+            text: `A gateway runs Envoy at the edge, with TLS, JWT authentication and rate limits.${writable ? " Choose New gateway, or publish a file." : ""}`,
+            command: writable ? inNamespace("store gateway apply -f gateway.yaml") : undefined,
+        });
+        return html`${pageHeader({ title: "Gateways", description: "Entry points that route outside requests to services.", actions: writable ? create : nothing })}
+        ${sectionTabs("gateways")}
+        ${loaded(this.#gateways, ({ gateways }) => (gateways.length ? gatewayTable(gateways) : none))}`;
+    }
+}
+
+/** @param {Api<"GatewayVersion">[]} gateways */
+function gatewayTable(gateways) {
+    const items = gateways.map(({ spec, version, problem }) => {
+        const { gateway, listeners, hosts } = /** @type {Api<"GatewaySpec">} */ (spec);
+        const routes = hosts.flatMap((host) => host.routes);
+        const services = [...new Set(routes.flatMap(({ targets }) => targets.map(({ service }) => service)))];
+        return {
+            gateway,
+            version,
+            problem,
+            services,
+            listeners: listeners.map(listenerName),
+            hosts: hosts.flatMap(({ names }) => names.map(hostName)),
+        };
+    });
+    return filteredTable({
+        label: "Gateways",
+        items,
+        key: ({ gateway }) => gateway,
+        text: ({ gateway, listeners, hosts, services }) => [gateway, ...listeners, ...hosts, ...services].join(" "),
+        columns: [
+            {
+                label: "Gateway",
+                cell: ({ gateway, problem }) =>
+                    html`<a href=${href("services", { gateway })}>${gateway}</a>
+                        ${problem ? stateBadge("error", "Invalid") : nothing}`,
+            },
+            { label: "Listeners", cell: ({ listeners }) => tags(listeners, "–", 4) },
+            { label: "Hosts", cell: ({ hosts }) => tags(hosts, "–", 4) },
+            { label: "Services", cell: ({ services }) => tags(services, "–", 4) },
+            { label: "Version", class: "number", cell: ({ version }) => version },
+        ],
+    });
+}
+
+customElements.define("store-gateway-list", GatewayList);

@@ -1,0 +1,78 @@
+import { Subscription } from "../../core/subscription.js";
+
+/** @typedef {Api<"InstanceState"> & {instance: Api<"Instance">}} Registered */
+
+/** Changes are collected for this long, so that a burst of them causes few renders. */
+const BATCH_MS = 40;
+
+export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
+
+/** @param {{node?: string, id?: string}} instance */
+export function instanceKey({ node = "", id }) {
+    return `${id}\n${node}`;
+}
+
+/** A live copy of the services of a namespace, or of one service with its instances. */
+export class Registry {
+    /**
+     * The last complete state, with the instances sorted by id. It stays on screen while the stream reconnects.
+     * @type {{services: Map<string, Api<"ServiceSummary">>, instances: Registered[]} | undefined}
+     */
+    value;
+
+    #host;
+    #subscription;
+    /** @type {Map<string, Api<"ServiceSummary">>} */
+    #services = new Map();
+    /** @type {Map<string, Registered>} */
+    #instances = new Map();
+    #complete = false;
+    #timer = 0;
+
+    /**
+     * @param {import("../../core/view.js").View} host
+     * @param {string} [service] omitted for all services, without their instances
+     */
+    constructor(host, service) {
+        const scope = service ? { service } : { names: true };
+        this.#host = host;
+        this.#subscription = new Subscription(
+            host,
+            "discovery/watch-services",
+            () => ({ namespace: host.namespace, ...scope }),
+            (message, fresh) => this.#receive(message, fresh),
+        );
+    }
+
+    get error() {
+        return this.#subscription.error;
+    }
+
+    /**
+     * @param {Api<"WatchServicesResponse">} message
+     * @param {boolean} fresh
+     */
+    #receive(message, fresh) {
+        if (fresh) {
+            this.#services.clear();
+            this.#instances.clear();
+            this.#complete = false;
+        }
+        for (const name of message.services_removed) this.#services.delete(name);
+        for (const ref of message.removed) this.#instances.delete(instanceKey(ref));
+        for (const summary of message.services) this.#services.set(summary.service, summary);
+        for (const state of /** @type {Registered[]} */ (message.instances))
+            this.#instances.set(instanceKey(state.instance), state);
+        this.#complete ||= message.complete;
+        if (this.#complete) this.#timer ||= setTimeout(() => this.#show(), message.complete ? 0 : BATCH_MS);
+    }
+
+    #show() {
+        this.#timer = 0;
+        if (!this.#complete) return;
+        // The map keeps this order, so the next sort takes linear time.
+        this.#instances = new Map([...this.#instances].sort(([a], [b]) => compareNames(a, b)));
+        this.value = { services: new Map(this.#services), instances: [...this.#instances.values()] };
+        this.#host.requestUpdate();
+    }
+}

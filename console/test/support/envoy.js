@@ -1,0 +1,39 @@
+// Runs the Envoy that integrations/install-peers installs.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { createServer } from "node:net";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { call } from "./cluster.js";
+
+const ENVOY = join(process.env.STORE_PEERS ?? join(homedir(), ".cache/store-peers"), "envoy/bin/envoy");
+
+/** Returns distinct loopback addresses whose ports are free. */
+export async function freeAddresses(count) {
+    const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
+    await Promise.all(servers.map((server) => once(server, "listening")));
+    const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
+    await Promise.all(servers.map((server) => once(server.close(), "close")));
+    return addresses;
+}
+
+/** Starts an Envoy with the administrator's token, and returns the function that stops it. `edit` changes its bootstrap. */
+export async function startEnvoy(request, edit) {
+    if (!existsSync(ENVOY)) throw new Error(`${ENVOY} is missing; run integrations/install-peers envoy`);
+    const bootstrap = JSON.parse((await call("xds/bootstrap", { type: "XDS_CLIENT_TYPE_ENVOY", ...request })).text);
+    const [store] = bootstrap.dynamic_resources.ads_config.grpc_services;
+    store.initial_metadata = [{ key: "authorization", value: `Bearer ${process.env.STORE_TOKEN}` }];
+    edit(bootstrap);
+    const options = ["--disable-hot-restart", "--concurrency", "1", "--log-level", "critical"];
+    const envoy = spawn(ENVOY, ["--config-yaml", JSON.stringify(bootstrap), ...options], {
+        stdio: ["ignore", "ignore", "inherit"],
+    });
+    const exited = once(envoy, "exit");
+    const kill = () => envoy.kill("SIGKILL");
+    process.once("exit", kill);
+    return () => {
+        kill();
+        return exited;
+    };
+}
