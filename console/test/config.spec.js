@@ -42,6 +42,7 @@ test("an entry is created, checked against its schema, and published with a diff
     await call("config/set-schema", { namespace, group: "shop", schema });
     await open("config");
     await link(page, "New entry").click();
+    await expect(page.locator("main:focus-within")).toBeVisible();
     await page.getByLabel("Group").fill("shop");
     await page.getByLabel("Name", { exact: true }).fill("limits.yaml");
     await button(page, "Continue").click();

@@ -32,6 +32,9 @@ test("the overview shows a healthy cluster live, and transfers the leadership", 
     await expect(page.getByRole("link", { name: "Configuration entries" })).toContainText("1 group");
     await expect(page.getByRole("img", { name: /^Requests in the last.*between \S+ and [0.]*[1-9]/ })).toBeVisible();
 
+    await button(page, "2 min").click();
+    await expect(page.getByRole("img", { name: "in the last 2 minutes" })).toHaveCount(3);
+
     const name = await members(page).filter({ hasText: "Follower" }).first().locator("strong").innerText();
     const row = members(page).filter({ hasText: name });
     await row.getByRole("button", { name: "Make leader" }).click();

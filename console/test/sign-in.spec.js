@@ -82,6 +82,8 @@ test("a reader signs in by token, starts in their namespace, and is offered only
 }) => {
     const grant = { namespace, kind: "ACCESS_KIND_KEYS", actions: ["ACCESS_ACTION_READ"] };
     await call("access/change-role", { name: namespace, create: true, add_grants: [grant] });
+    const denied = [];
+    page.on("response", (response) => response.status() === 403 && denied.push(response.url()));
     await page.goto(`http://${endpoint()}/ui/`);
     await signInWithToken(page, "mistyped");
     await expect(signInDialog(page).getByRole("alert")).toContainText("token");
@@ -97,4 +99,5 @@ test("a reader signs in by token, starts in their namespace, and is offered only
     await expectAccessible(page);
     await link(navigation, "Events").click();
     await expect(page.getByRole("group", { name: "Kind of event" }).getByRole("button")).toHaveText(["All", "Keys"]);
+    expect(denied).toEqual([]);
 });

@@ -69,6 +69,11 @@ export function can(action, kind, namespace, name) {
     );
 }
 
+/** Whether the user may do anything at all. */
+export function hasPermissions() {
+    return identity.value?.mode !== "ACCESS_MODE_ENFORCE" || identity.value.grants.length > 0;
+}
+
 /** The namespace to start in: "default", unless the permissions of the user are only in others. */
 export function homeNamespace() {
     const grants = identity.value?.mode === "ACCESS_MODE_ENFORCE" ? identity.value.grants : [];

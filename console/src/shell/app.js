@@ -3,7 +3,7 @@ import { expired, online, token } from "../core/api.js";
 import { relativeTime } from "../core/format.js";
 import { Query } from "../core/query.js";
 import { href, navigate, route } from "../core/router.js";
-import { homeNamespace, identity, refreshIdentity } from "../core/session.js";
+import { hasPermissions, homeNamespace, identity, refreshIdentity } from "../core/session.js";
 import { View } from "../core/view.js";
 import { empty, errorNotice, loaded, notice, pageHeader } from "../ui/parts.js";
 import { SECTIONS } from "./sections.js";
@@ -44,7 +44,7 @@ class App extends View {
 
     render() {
         const caller = identity.value;
-        const lockedOut = caller?.mode === "ACCESS_MODE_ENFORCE" && caller.grants.length === 0 && !token.value;
+        const lockedOut = !hasPermissions() && !token.value;
         const required = lockedOut || expired.value;
         return html`<a class="skip-link" href="#main" @click=${this.#skipToContent}>Skip to content</a>
             <store-sidebar @sign-in=${() => (this.signingIn = true)}></store-sidebar>

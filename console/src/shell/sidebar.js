@@ -3,7 +3,7 @@ import { live } from "lit/directives/live.js";
 import { call, token } from "../core/api.js";
 import { Query } from "../core/query.js";
 import { href, navigate, route } from "../core/router.js";
-import { identity } from "../core/session.js";
+import { hasPermissions, identity } from "../core/session.js";
 import { View } from "../core/view.js";
 import { openDialog } from "../ui/dialog.js";
 import { icon } from "../ui/icons.js";
@@ -21,7 +21,8 @@ class Sidebar extends View {
 
     #namespaces = new Query(
         this,
-        () => identity.value?.grants,
+        // Without any permission the call would be denied, and each denial is written to the audit log.
+        () => (hasPermissions() ? identity.value?.grants : undefined),
         (_, signal) => call("namespaces/list", {}, { signal }),
         { everyMs: 60_000 },
     );
@@ -58,6 +59,7 @@ class Sidebar extends View {
         return html`<header class="sidebar ${this.open ? "open" : ""}">
             <div class="brand">
                 <a href=${href("")}><img src="favicon.svg" alt="" width="28" height="28" />Store</a>
+                <span class="tag truncate" title="Namespace">${this.namespace}</span>
                 <button
                     class="ghost menu-button"
                     aria-label="Menu"

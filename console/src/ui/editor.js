@@ -10,9 +10,11 @@ import { language } from "./editor-languages.js";
 /** @typedef {{message: string, line?: number, column?: number, severity?: "error" | "warning"}} Problem line and column start at 1 */
 
 const THEME = EditorView.theme({
-    "&": { height: "100%", minHeight: "inherit", maxHeight: "inherit", fontSize: "13px" },
+    "&": { height: "100%", maxHeight: "inherit", fontSize: "13px" },
     "&.cm-focused": { outline: "none" },
     ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6", flexGrow: "1" },
+    // A short text still fills the editor, so that a click anywhere in it places the cursor.
+    ".cm-content, .cm-gutter": { minHeight: "var(--editor-height, 100%)" },
     ".cm-content": { caretColor: "var(--text)", padding: "10px 0" },
     ".cm-line": { padding: "0 12px" },
     ".cm-gutters": { background: "var(--surface-2)", color: "var(--muted)", borderColor: "var(--border)" },

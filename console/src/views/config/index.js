@@ -96,6 +96,10 @@ export default class ConfigurationView extends View {
         </div>`;
     }
 
+    updated() {
+        this.showsPage([this.params.entry, this.#editing, this.params.tab === "new"]);
+    }
+
     #newButton() {
         return this.can("write", "configuration")
             ? html`<a class="button primary" href=${href("config", { tab: "new" })}>${icon("plus")}New entry</a>`
@@ -104,8 +108,7 @@ export default class ConfigurationView extends View {
 
     #nothingYet() {
         const action = this.#newButton();
-        const command =
-            action && `store config publish shop/limits.yaml 'max: 100' --namespace ${shellQuote(this.namespace)}`;
+        const command = action && `store config publish shop/limits.yaml 'max: 100' -n ${shellQuote(this.namespace)}`;
         const text = "An entry is a versioned file, such as YAML or JSON, whose changes reach applications at once.";
         return html`${pageHeader({ title: "Configuration" })} ${this.#drafts()}
             <div class="card">
@@ -138,7 +141,7 @@ export default class ConfigurationView extends View {
         const page = this.#listing.value;
         if (!page?.entries.length) return nothing;
         if (page.more)
-            return html`<div class="card">
+            return html`<div class="card config-recent">
                 ${empty({ icon: "file", title: "Choose an entry", text: "Open a group, filter by name, or search in the contents." })}
             </div>`;
         const rows = page.entries
@@ -151,7 +154,7 @@ export default class ConfigurationView extends View {
                 ${canary === "0" ? nothing : badge("warning", "Canary")}${deleted ? badge("error", "Deleted") : nothing}<br /><small
                     >${description}</small
                 >`;
-        return html`<section class="card">
+        return html`<section class="card config-recent">
             <div class="card-header"><h2>Recently published</h2></div>
             ${table(
                 "Recently published",

@@ -14,8 +14,6 @@ await loadStyles(new URL("keys.css", import.meta.url).href);
 export default class KeysView extends View {
     /** The open directories of the tree. They are kept here so that they are still open after a visit to a key. */
     #expanded = new Set();
-    /** @type {string | undefined} */
-    #place;
     /** The pages of a key need the editor, which is large, so they are loaded when they are first opened. */
     #keyPages = new Query(
         this,
@@ -33,15 +31,9 @@ export default class KeysView extends View {
         return html`<store-key-browser class="stack" .expanded=${this.#expanded}></store-key-browser>`;
     }
 
-    /** After a move to another page, the keyboard and a screen reader continue at its top. */
     updated() {
         const { key, lease, tab, create, edit, prefix } = this.params;
-        const place = JSON.stringify([key, lease, tab === "leases", create, edit, prefix]);
-        if (this.#place !== undefined && this.#place !== place) {
-            this.closest("main")?.focus({ preventScroll: true });
-            scrollTo(0, 0);
-        }
-        this.#place = place;
+        this.showsPage([key, lease, tab === "leases", create, edit, prefix]);
     }
 }
 

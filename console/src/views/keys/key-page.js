@@ -124,7 +124,7 @@ class KeyPage extends View {
                     </div>
                     <div class="row">
                         ${text ? copyButton(text, "Copy value") : nothing}
-                        <button class="ghost small" @click=${() => download(this.#key, value)}>Download</button>
+                        <button class="small" @click=${() => download(this.#key, value)}>Download</button>
                         ${formatButtons(formats, format, (as) => navigate(hrefWith({ as }), { replace: true }))}
                     </div>
                 </div>

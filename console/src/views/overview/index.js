@@ -11,7 +11,7 @@ import { eventList, noEvents } from "../events/list.js";
 import { ClusterStatus } from "./cluster-status.js";
 import { Counts } from "./counts.js";
 import { members } from "./members.js";
-import { requestCharts } from "./requests.js";
+import { periodChoice, requestCharts } from "./requests.js";
 import { unknownVerdict, verdict } from "./verdict.js";
 
 await loadStyles(import.meta.resolve("./overview.css"));
@@ -37,8 +37,11 @@ export default class OverviewView extends View {
     render() {
         const { query } = this.#cluster;
         const cluster = query.value;
-        const description = html`The cluster, and the namespace <strong>${this.namespace}</strong>.`;
-        return html`${pageHeader({ title: "Overview", description })} ${this.#verdict()} ${this.#counts.render()}
+        const actions = can("read", "cluster") ? periodChoice() : nothing;
+        const description = html`The health of the cluster, and the contents of the namespace
+            <strong>${this.namespace}</strong>.`;
+        return html`${pageHeader({ title: "Overview", description, actions })} ${this.#verdict()}
+        ${this.#counts.render()}
         ${cluster && can("read", "cluster") ? requestCharts(cluster, this.#cluster.samples) : nothing}
         ${cluster ? this.#members(cluster) : nothing} ${this.#selection() ? this.#recentChanges() : nothing}`;
     }

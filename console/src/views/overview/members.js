@@ -153,7 +153,5 @@ function transferButton({ member }, leader, refresh) {
         if (result) toast(`${result.leader} is the leader now.`);
         refresh();
     };
-    return html`<button class="small" @click=${transfer}>
-        Make leader<span class="sr-only">: ${member.name}</span>
-    </button>`;
+    return html`<button class="small" aria-label="Make leader: ${member.name}" @click=${transfer}>Make leader</button>`;
 }

@@ -9,11 +9,23 @@ import { latest } from "./chart.js";
 
 /** The charts of a young cluster span at least this time. */
 const MIN_SPAN_MS = 120_000;
-const MAX_SPAN_MS = 900_000;
+/** The periods to choose from, by their minutes. A short one leaves out an old peak that would flatten the lines. */
+const PERIODS = { 2: "2 min", 5: "5 min", 15: "15 min" };
+const DEFAULT_PERIOD = "15";
 
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 const rate = (/** @type {number} */ value) => `${compact.format(value)}/s`;
 const sum = (/** @type {number[]} */ values) => values.reduce((a, b) => a + b, 0);
+
+function period() {
+    return Object.keys(PERIODS).find((minutes) => minutes === route.value.params.minutes) ?? DEFAULT_PERIOD;
+}
+
+export function periodChoice() {
+    return segmented("Period of the charts", PERIODS, period(), (minutes) =>
+        navigate(hrefWith({ minutes }), { replace: true }),
+    );
+}
 
 /**
  * The charts of request rate, latency and errors.
@@ -70,7 +82,7 @@ function timeline(cluster, samples) {
     const now = Number(cluster.now_ms);
     const known = [...samples.values()].flatMap((own) => [...own.keys()]).filter((time) => time <= now + step);
     const end = Math.max(Math.floor(now / step - 1) * step, ...known);
-    const start = Math.max(end - MAX_SPAN_MS, Math.min(end - MIN_SPAN_MS, ...known));
+    const start = Math.max(end - Number(period()) * 60_000, Math.min(end - MIN_SPAN_MS, ...known));
     return Array.from({ length: (end - start) / step + 1 }, (_, i) => start + i * step);
 }
 
