@@ -1,7 +1,5 @@
-import { base64, call, expect, expectAccessible, HOSTILE, test } from "./support/fixtures.js";
+import { base64, button, call, expect, expectAccessible, HOSTILE, link, test } from "./support/fixtures.js";
 
-const link = (scope, name) => scope.getByRole("link", { name, exact: true });
-const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 const textbox = (scope, name) => scope.getByRole("textbox", { name, exact: true });
 const select = (scope, name) => scope.getByRole("combobox", { name, exact: true });
 const region = (page, name) => page.getByRole("region", { name, exact: true });
@@ -35,6 +33,8 @@ test("a user is created, changed without losing a concurrent change, and deleted
 }) => {
     await open("access");
     await button(page, "New user").click();
+    await textbox(page, "Name").fill("anonymous");
+    await expect(dialog(page)).toContainText("Every request without a credential");
     await textbox(page, "Name").fill(HOSTILE);
     await typePassword(page, "first password", "first passwrod");
     await checkbox(page, "reader").check();
@@ -179,7 +179,7 @@ test("a quota shows its usage, and concurrent edits are combined", async ({ page
     expect(await quota()).toBeUndefined();
 });
 
-test("a change of the access mode says what it allows", async ({ page, open }) => {
+test("a change of the access mode says what it allows and denies", async ({ page, open }) => {
     await open("access");
     try {
         await button(page, "Change mode").click();
@@ -188,10 +188,16 @@ test("a change of the access mode says what it allows", async ({ page, open }) =
         await confirm(page, "Change mode");
         await expect(region(page, "Access mode")).toContainText("only observes");
         expect((await call("access/access-status")).mode).toBe("ACCESS_MODE_OBSERVE");
+
+        await open("access", {}, { token: "" });
+        await button(page, "Change mode").click();
+        await page.getByRole("radio", { name: "Enforce" }).check();
+        await expect(dialog(page)).toContainText("You will have to sign in");
+        await button(dialog(page), "Change mode").click();
+        await expect(page.getByRole("dialog", { name: "Sign in to Store" })).toBeVisible();
     } finally {
         await call("access/set-access-mode", { mode: "ACCESS_MODE_ENFORCE" });
     }
-    await expect(region(page, "Access mode")).toContainText("is enforced");
 });
 
 test("a reader changes only their own password, and an auditor changes nothing", async ({

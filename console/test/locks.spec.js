@@ -1,4 +1,4 @@
-import { base64, call, expect, expectAccessible, HOSTILE, test, tokenFor } from "./support/fixtures.js";
+import { base64, button, call, expect, expectAccessible, HOSTILE, link, test, tokenFor } from "./support/fixtures.js";
 
 /** Returns a client of the namespace's locks, whose entries share one lease. */
 async function client(namespace) {
@@ -11,8 +11,6 @@ async function client(namespace) {
     };
 }
 
-const link = (scope, name) => scope.getByRole("link", { name, exact: true });
-const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 const region = (page, name) => page.getByRole("region", { name, exact: true });
 const row = (page, hasText) => page.getByRole("row").filter({ hasText });
 
@@ -41,12 +39,7 @@ test("locks of every type are listed live, and a forced release ends only the gr
     await expectAccessible(page);
 
     await link(page, "scheduler").click();
-    await expect(region(page, "Leader").getByRole("cell")).toContainText([
-        "node-a",
-        first.token,
-        HOSTILE,
-        "Expires in",
-    ]);
+    await expect(region(page, "Leader").getByRole("definition")).toContainText([first.token, /^\d+ min$/, HOSTILE]);
     await expect(region(page, "Candidates")).toContainText("node-b");
     await expectAccessible(page);
 

@@ -10,7 +10,7 @@ import { icon } from "../../ui/icons.js";
 import { field, inputValue, loaded, notice } from "../../ui/parts.js";
 import { hasExpired } from "./accounts.js";
 import { ACTIONS, grantTable, grantText, KINDS } from "./grants.js";
-import { card, roleTags, selectField } from "./parts.js";
+import { card, emptyCard, roleTags, selectField } from "./parts.js";
 import { MATCHES, requireOrderedRange, scopeFields, toGrant } from "./scope.js";
 
 const MAX_SUGGESTIONS = 20;
@@ -88,6 +88,8 @@ class AccessCheck extends View {
         const url = href("access", { tab: "check", ...this.#draft, principal });
         if (url === location.hash) this.#decision.refresh();
         else navigate(url);
+        // On a narrow screen, the decision is below the form.
+        this.querySelector("[aria-live]")?.scrollIntoView({ block: "nearest" });
     }
 
     render() {
@@ -99,17 +101,21 @@ class AccessCheck extends View {
         });
         const form = html`<form class="card-body stack" @submit=${this.#submit}>
             <div class="access-fields">${this.#callerField()}${action}${scopeFields(draft, update)}</div>
-            <div class="row">
-                <button class="primary">Check</button
-                ><small>The node evaluates the caller's roles. It does not perform the action.</small>
-            </div>
+            <div class="row"><button class="primary">Check</button><small>The action is not performed.</small></div>
         </form>`;
         const decision = this.#decision.value;
-        return html`${card("May this caller do this?", form)}
-            <div class="stack" aria-live="polite">
-                ${this.params.action ? loaded(this.#decision, (value) => this.#verdict(value)) : nothing}
-            </div>
-            ${decision ? this.#explanation(decision) : nothing}`;
+        const intro = emptyCard({
+            icon: "shield",
+            title: "Why is a request allowed or denied?",
+            text: "Describe a request to see the grants that allow it, or the permission that is missing.",
+        });
+        return html`${card("Request", form)}
+            <div class="stack">
+                <div class="stack" aria-live="polite">
+                    ${this.params.action ? loaded(this.#decision, (value) => this.#verdict(value)) : intro}
+                </div>
+                ${decision ? this.#explanation(decision) : nothing}
+            </div>`;
     }
 
     #callerField() {

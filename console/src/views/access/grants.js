@@ -29,10 +29,12 @@ export const ACTIONS = { read: "Read", write: "Write", manage: "Manage" };
 /** @type {Record<string, string>} */
 const BUILT_IN_ROLES = {
     administrator: "May do everything, including changes of access control",
-    operator: "Administers the cluster; reads and manages data, but does not write it",
+    operator: "Administers the cluster; reads and manages data",
     reader: "Reads data in all namespaces",
     writer: "Reads and writes data in all namespaces",
 };
+
+const LIST = new Intl.ListFormat("en-GB");
 
 /**
  * Returns the word for a constant in URLs and forms, such as "keys" or "read".
@@ -72,7 +74,7 @@ function namesPhrase({ names }) {
  * @param {Api<"Grant">} grant
  */
 export function grantText(grant) {
-    const actions = new Intl.ListFormat("en-GB").format(grant.actions.map(word));
+    const actions = LIST.format(grant.actions.map(word));
     if (grant.kind === "ACCESS_KIND_CLUSTER") return `${actions} the cluster`;
     if (grant.kind === "ACCESS_KIND_ACCESS") return `${actions} access control`;
     const names = namesPhrase(grant)
@@ -85,13 +87,14 @@ export function grantText(grant) {
 /** @param {Api<"AccessRole">} role */
 export function roleSummary({ name, built_in, grants }) {
     if (built_in) return BUILT_IN_ROLES[name];
-    const summaries = Object.entries(ACTIONS).flatMap(([action, label]) => {
-        const kinds = grants
-            .filter((grant) => grant.actions.includes(actionConstant(action)))
-            .map((grant) => word(grant.kind));
-        return kinds.length ? [`${label}: ${[...new Set(kinds)].join(", ")}`] : [];
-    });
-    return summaries.join(" · ") || "No grants";
+    /** @type {Map<string, Set<string>>} */
+    const kindsByActions = new Map();
+    for (const grant of grants) {
+        const actions = LIST.format(grant.actions.map(word));
+        kindsByActions.set(actions, (kindsByActions.get(actions) ?? new Set()).add(word(grant.kind)));
+    }
+    const summaries = [...kindsByActions].map(([actions, kinds]) => `${actions} ${[...kinds].join(", ")}`);
+    return grants.length ? `Grants to ${summaries.join("; ")}` : "No grants";
 }
 
 /** @typedef {import("./accounts.js").HeldGrant} HeldGrant */

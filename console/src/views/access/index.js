@@ -85,8 +85,7 @@ export default class AccessView extends View {
     #content(current) {
         const accounts = this.#accounts.value;
         if (current === "quotas") return html`<store-quotas class="stack"></store-quotas>`;
-        if (current === "check")
-            return html`<store-access-check class="stack" .accounts=${accounts}></store-access-check>`;
+        if (current === "check") return html`<store-access-check .accounts=${accounts}></store-access-check>`;
         const list = ACCOUNT_TABS.find(({ tab }) => tab === current)?.list;
         if (!list) return myAccess();
         if (this.#mayRead) return loaded(this.#accounts, list);

@@ -6,7 +6,7 @@ import { can, identity } from "../../core/session.js";
 import { icon } from "../../ui/icons.js";
 import { badge, empty, facts, field, inputValue, notice, pageHeader, searchField } from "../../ui/parts.js";
 import { pager, table } from "../../ui/table.js";
-import { TOKEN_PREFIX } from "./accounts.js";
+import { ANONYMOUS, TOKEN_PREFIX } from "./accounts.js";
 
 const SAMPLE_NAMES = 5;
 
@@ -147,6 +147,13 @@ export function selfWarning(principal, consequence) {
         : nothing;
 }
 
+/** @param {string} user */
+export function anonymousWarning(user) {
+    return user === ANONYMOUS
+        ? notice("warning", "Every request without a credential has the permissions of this user.")
+        : nothing;
+}
+
 /** @param {string[]} roles */
 export function roleTags(roles) {
     if (roles.length === 0) return html`<span class="muted">No roles</span>`;
@@ -170,8 +177,11 @@ export function sample(names) {
     return names.slice(0, SAMPLE_NAMES).join(", ") + (others > 0 ? ` and ${number(others)} more` : "");
 }
 
-/** The field for the name of a new item. The defaults are the syntax of roles and tokens. */
-export function nameField(length = 64, punctuation = ". _ - @ +") {
+/**
+ * The field for the name of a new item. The defaults are the syntax of roles and tokens.
+ * @param {(value: string) => void} [change]
+ */
+export function nameField(length = 64, punctuation = ". _ - @ +", change = undefined) {
     const input = html`<input
         name="name"
         required
@@ -179,6 +189,7 @@ export function nameField(length = 64, punctuation = ". _ - @ +") {
         autocapitalize="off"
         spellcheck="false"
         maxlength=${length}
+        @input=${(/** @type {Event} */ event) => change?.(inputValue(event))}
     />`;
     return field("Name", input, `Letters, digits and ${punctuation}`);
 }

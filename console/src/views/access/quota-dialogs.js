@@ -17,7 +17,7 @@ export const LIMITS = [
     { name: "keys", label: "Keys", format: number },
     { name: "leases", label: "Leases", format: number },
     { name: "watches", label: "Watches", format: number, perNode: true },
-    { name: "changes_per_second", label: "Writes per second", format: number, perNode: true },
+    { name: "changes_per_second", label: "Writes/s", format: number, perNode: true },
 ];
 
 /** @type {Api<"Quota">} */

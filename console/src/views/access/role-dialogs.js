@@ -143,7 +143,7 @@ export function editGrant(accounts, name, original) {
         title: original ? `Edit a grant of ${name}` : `Add a grant to ${name}`,
         confirm: "Save grant",
         body: (update) => [
-            html`<div class="access-fields">${scopeFields(scope, update, "A name, a prefix as in eu-*, or *")}</div>`,
+            html`<div class="access-fields">${scopeFields(scope, update, "Such as shop, eu-* or *")}</div>`,
             actionFields(actions, update),
             preview(draft()),
             affected(accounts, name),

@@ -41,7 +41,7 @@ export function roleList(accounts) {
         actions: adminButton("New role", "plus", () => createRole(), "primary"),
         columns: [
             { label: "Name", cell: link },
-            { label: "Summary", class: "wide muted access-summary", cell: roleSummary },
+            { label: "Summary", class: "wide muted", cell: roleSummary },
             { label: "Grants", class: "number", cell: (role) => role.grants.length },
             { label: "Assigned to", class: "number", cell: (role) => number(accounts.membersOf(role.name).length) },
         ],

@@ -11,7 +11,7 @@ import { selectField } from "./parts.js";
  * @typedef {{kind: string, namespace: string, match: string, name: string, end: string}} Scope
  */
 
-export const MATCHES = { all: "All names", prefix: "Names with a prefix", key: "One name", span: "A range of names" };
+export const MATCHES = { all: "All names", prefix: "A prefix", key: "One name", span: "A range" };
 
 /**
  * @param {Pick<Api<"Grant">, "kind" | "namespace" | "names">} grant

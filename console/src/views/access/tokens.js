@@ -150,7 +150,7 @@ function showSecret({ token, secret }) {
             notice("warning", "Copy the secret now. Store keeps only its hash, and cannot show it again."),
             html`<div class="row">
                 <textarea
-                    class="mono grow"
+                    class="mono grow access-secret"
                     aria-label="Secret"
                     readonly
                     spellcheck="false"

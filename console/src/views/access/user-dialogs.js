@@ -7,7 +7,7 @@ import { openDialog } from "../../ui/dialog.js";
 import { field, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
 import { ANONYMOUS } from "./accounts.js";
-import { nameField, sample, selectField, selfWarning } from "./parts.js";
+import { anonymousWarning, nameField, sample, selectField, selfWarning } from "./parts.js";
 import { RolePicker } from "./role-picker.js";
 
 /** @typedef {import("./accounts.js").Accounts} Accounts */
@@ -41,11 +41,16 @@ function newPassword(values) {
 export async function createUser(accounts) {
     const roles = new RolePicker(accounts.roles);
     let credential = "password";
+    let name = "";
     const user = await openDialog({
         title: "New user",
         confirm: "Create user",
         body: (update) => [
-            nameField(255, ". _ - @ + : | / ="),
+            nameField(255, ". _ - @ + : | / =", (value) => {
+                name = value.trim();
+                update();
+            }),
+            anonymousWarning(name),
             selectField("Credential", CREDENTIALS, credential, (value) => {
                 credential = value;
                 update();
@@ -54,7 +59,6 @@ export async function createUser(accounts) {
             roles.render(update),
         ],
         submit: async (values) => {
-            const name = String(values.get("name")).trim();
             const password = credential === "password" ? newPassword(values) : undefined;
             await call("access/change-user", { name, create: true, password, add_roles: roles.selected });
             toast(`Created user ${name}.`);
@@ -76,6 +80,7 @@ export function editRoles(accounts, { name, roles: before }) {
         title: `Roles of ${name}`,
         confirm: "Save roles",
         body: (update) => [
+            anonymousWarning(name),
             roles.render(update),
             removed().length
                 ? [

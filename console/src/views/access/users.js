@@ -1,10 +1,11 @@
 // The list of users, and the page of one user.
 import { html, nothing } from "lit";
-import { notice, pageHeader, time } from "../../ui/parts.js";
+import { pageHeader, time } from "../../ui/parts.js";
 import { ANONYMOUS } from "./accounts.js";
 import { grantTable } from "./grants.js";
 import {
     adminButton,
+    anonymousWarning,
     card,
     checkLink,
     factsBody,
@@ -68,9 +69,7 @@ export function userPage(accounts, name) {
     ]);
     return [
         pageHeader({ title: name, trail: trailTo("Users"), badges: selfBadge(name), actions }),
-        name === ANONYMOUS
-            ? notice("warning", "Every request without a credential has the permissions of this user.")
-            : nothing,
+        anonymousWarning(name),
         html`<section class="card" aria-label="Details">${details}</section>`,
         card(
             "Permissions",

@@ -1,11 +1,13 @@
 import { html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
 import { call } from "../../core/api.js";
 import { duration, number, printable } from "../../core/format.js";
 import { ChangeWatch, LiveQuery } from "../../core/live.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
-import { badge, empty, loaded, pageHeader, time } from "../../ui/parts.js";
+import { icon } from "../../ui/icons.js";
+import { badge, empty, facts, loaded, pageHeader, time } from "../../ui/parts.js";
 import { pager, table } from "../../ui/table.js";
 import { origin, permitsInUse, typeBadge, typeOf, valueText } from "./parts.js";
 import { forceRelease } from "./release.js";
@@ -112,44 +114,10 @@ class LockPage extends View {
     #holders(lock) {
         const title = typeOf(lock.holders[0]).holders;
         const { rows, controls } = this.#holderPage();
-        /** @param {Api<"LockHolder">} holder */
-        const release = (holder) =>
-            html`<button
-                class="small danger"
-                aria-label="Force release ${holder.owner}"
-                @click=${() => forceRelease(this.#id, lock, holder)}
-            >
-                Force release
-            </button>`;
-        const holders = table(
-            title,
-            [
-                { label: "Owner", cell: owner },
-                {
-                    label: "Fencing token",
-                    class: "nowrap",
-                    cell: (holder) => html`<code class="lock-token">${holder.token}</code>`,
-                },
-                rows.some((holder) => holder.value) && {
-                    label: "Value",
-                    class: "lock-value",
-                    cell: (holder) => html`<code>${valueText(holder.value)}</code>`,
-                },
-                {
-                    label: "Lease",
-                    class: "nowrap",
-                    cell: (holder) => this.#lease(holder.lease_id, this.#expiries.value?.get(holder.lease_id)),
-                },
-                { label: "Requested", cell: (holder) => time(holder.since_ms) },
-                this.can("write", "locks", this.#id.name) && {
-                    label: "Actions",
-                    hideLabel: true,
-                    class: "actions",
-                    cell: release,
-                },
-            ],
+        const holders = repeat(
             rows,
             (holder) => holder.token,
+            (holder) => this.#holder(lock, holder),
         );
         return html`<section class="card" aria-label=${title}>
             <div class="card-header">
@@ -160,13 +128,42 @@ class LockPage extends View {
         </section>`;
     }
 
+    /**
+     * @param {Api<"DescribeLockResponse">} lock
+     * @param {Api<"LockHolder">} holder
+     */
+    #holder(lock, holder) {
+        const remainingMs = this.#expiries.value?.get(holder.lease_id);
+        const release = html`<button
+            class="danger"
+            aria-label="Force release ${holder.owner}"
+            @click=${() => forceRelease(this.#id, lock, holder)}
+        >
+            Force release
+        </button>`;
+        const details = facts([
+            ["Fencing token", holder.token],
+            ["Requested", time(holder.since_ms)],
+            ["Lease", this.#lease(holder.lease_id)],
+            ["Lease expires in", remainingMs ? duration(remainingMs) : "–"],
+            ["Value", holder.value ? html`<code>${valueText(holder.value)}</code>` : undefined],
+        ]);
+        return html`<div class="card-body stack lock-holder">
+            <div class="row between">
+                <div class="lock-entry">${icon(typeOf(holder).icon)}${owner(holder)}</div>
+                ${this.can("write", "locks", this.#id.name) ? release : nothing}
+            </div>
+            ${details}
+        </div>`;
+    }
+
     /** @param {Api<"DescribeLockResponse">} lock */
     #waiters(lock) {
         const title = typeOf(lock.holders[0]).waiters;
         const { rows, controls } = pager(lock.waiters, PAGE_ENTRIES, "waiters");
         /** @param {Api<"LockWaiter">} waiter */
         const position = (waiter) =>
-            html`<div class="lock-waiter">
+            html`<div class="lock-entry">
                 <span class="count">${lock.waiters.indexOf(waiter) + 1}</span>${owner(waiter)}
             </div>`;
         const waiters = table(
@@ -189,15 +186,11 @@ class LockPage extends View {
         </section>`;
     }
 
-    /**
-     * @param {string} id
-     * @param {string} [remainingMs]
-     */
-    #lease(id, remainingMs) {
-        return html`<div class="lock-cell">
-            ${this.can("read", "keys") ? html`<a class="mono" href=${href("keys", { lease: id })}>${id}</a>` : html`<code>${id}</code>`}
-            ${remainingMs ? html`<small>Expires in ${duration(remainingMs)}</small>` : nothing}
-        </div>`;
+    /** @param {string} id */
+    #lease(id) {
+        return this.can("read", "keys")
+            ? html`<a class="mono" href=${href("keys", { lease: id })}>${id}</a>`
+            : html`<code>${id}</code>`;
     }
 
     #recent() {

@@ -29,6 +29,10 @@ export function forceRelease(id, lock, holder) {
                 ])}
             </div>`,
             html`<p>${outcome(lock)} Store rejects writes that require token ${token} from then on.</p>`,
+            html`<p>
+                If the lease was created by the lock request, it is revoked too, with anything else that is attached to
+                it.
+            </p>`,
             notice("warning", risk),
         ],
         submit: async () => {
