@@ -1,4 +1,15 @@
-import { base64, button, call, expect, expectAccessible, HOSTILE, link, test, tokenFor } from "./support/fixtures.js";
+import {
+    base64,
+    button,
+    call,
+    expect,
+    expectAccessible,
+    HOSTILE,
+    link,
+    spawnCli,
+    test,
+    tokenFor,
+} from "./support/fixtures.js";
 
 /** Returns a client of the namespace's locks, whose entries share one lease. */
 async function client(namespace) {
@@ -54,6 +65,7 @@ test("locks of every type are listed live, and a forced release ends only the gr
 
     // The same owner gets a new grant under the same lease while the dialog is open.
     await button(page, "Force release node-b").click();
+    await dialog.getByLabel("Also revoke the lease").check();
     await locks.unlock("scheduler", "node-b");
     await expect(page.getByText("No client holds this lock")).toBeVisible();
     const third = await locks.lock("scheduler", "node-b");
@@ -65,6 +77,20 @@ test("locks of every type are listed live, and a forced release ends only the gr
     await expect(row(page, "scheduler")).toContainText("Exclusive");
     await page.getByRole("searchbox").fill(HOSTILE);
     await expect(page.getByText("No held lock has this prefix")).toBeVisible();
+});
+
+test("a running client notices a forced release that also revokes its lease", async ({ page, open, namespace }) => {
+    const holder = spawnCli("lock", "nightly", "-n", namespace, "--ttl", "9s", "--timeout", "20s");
+    try {
+        await open("locks", { lock: "nightly" });
+        await page.getByRole("button", { name: "Force release" }).click();
+        await page.getByLabel("Also revoke the lease").check();
+        await button(page.getByRole("dialog"), "Force release").click();
+        await expect(page.getByText("Released token")).toBeVisible();
+        await expect.poll(() => holder.exitCode ?? 0).toBeGreaterThan(0);
+    } finally {
+        holder.kill();
+    }
 });
 
 test("a reader of one prefix pages through its locks, and cannot release them", async ({ page, open, namespace }) => {

@@ -23,7 +23,7 @@ import { createUser, deleteUser, editRoles, removePassword, setPassword } from "
 /** @param {Api<"AccessUser">} user */
 function credential({ name, has_password }) {
     if (name === ANONYMOUS) return "None needed";
-    return has_password ? "Password" : "Certificate or identity provider";
+    return has_password ? "Password" : "Certificate or JWT";
 }
 
 /** @param {Accounts} accounts */
@@ -36,7 +36,7 @@ export function userList(accounts) {
         columns: [
             { label: "Name", cell: (user) => principalLink(user.name) },
             { label: "Roles", class: "wide", cell: (user) => roleTags(user.roles) },
-            { label: "Credential", cell: credential },
+            { label: "Credential", class: "nowrap", cell: credential },
             { label: "Modified", class: "number", cell: (user) => time(user.modified_at_ms) },
         ],
         first: {

@@ -1,5 +1,6 @@
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
+import { count } from "../../core/format.js";
 import { openDialog } from "../../ui/dialog.js";
 import { facts, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
@@ -12,9 +13,12 @@ import { origin } from "./parts.js";
  * @param {Api<"DescribeLockResponse">} lock
  * @param {Api<"LockHolder">} holder
  */
-export function forceRelease(id, lock, holder) {
+export async function forceRelease(id, lock, holder) {
     const { owner, lease_id, token } = holder;
-    const risk = `This does not stop ${owner}. It can keep changing any resource that does not check the fencing token.`;
+    const lease = { namespace: id.namespace, lease_id };
+    const attached = await call("lease/time-to-live", { ...lease, keys: true }).catch(() => undefined);
+    const risk = `If ${owner} is still running, it may act as the holder for as long as its lease lives. Only resources that check the fencing token are safe from it.`;
+    let released = false;
     return openDialog({
         title: `Force the release of ${id.name}?`,
         confirm: "Force release",
@@ -29,20 +33,48 @@ export function forceRelease(id, lock, holder) {
                 ])}
             </div>`,
             html`<p>${outcome(lock)} Store rejects writes that require token ${token} from then on.</p>`,
-            html`<p>
-                If the lease was created by the lock request, it is revoked too, with anything else that is attached to
-                it.
-            </p>`,
             notice("warning", risk),
+            attached?.may_revoke ? revocationField(attached.keys.length) : nothing,
+            html`<small>A lease that the lock request created is always revoked.</small>`,
         ],
-        submit: async () => {
-            await call("locks/unlock", { ...id, owner, lease_id, token }).catch((failure) => {
-                if (!(failure instanceof ApiError && failure.reason === "LOCK_NOT_HELD")) throw failure;
-                throw new Error(`Nothing was released, because token ${token} no longer holds this lock.`);
-            });
+        submit: async (values) => {
+            // After a failed revocation, the next attempt continues with the lease.
+            if (!released) await unlock({ ...id, owner, lease_id, token });
+            released = true;
+            if (values.has("revoke")) await revoke(lease);
             toast(`Released token ${token} of ${owner}.`);
         },
     });
+}
+
+/** @param {ApiRequest<"locks/unlock">} grant */
+function unlock(grant) {
+    return call("locks/unlock", grant).catch((failure) => {
+        if (!(failure instanceof ApiError && failure.reason === "LOCK_NOT_HELD")) throw failure;
+        throw new Error(`Nothing was released, because token ${grant.token} no longer holds this lock.`);
+    });
+}
+
+/** @param {ApiRequest<"lease/revoke">} lease */
+function revoke(lease) {
+    return call("lease/revoke", lease).catch((failure) => {
+        if (failure instanceof ApiError && failure.reason === "LEASE_NOT_FOUND") return;
+        throw new Error(`The lock was released, but the request to revoke the lease failed: ${failure.message}`);
+    });
+}
+
+/** @param {number} keys the number of keys that are attached to the lease */
+function revocationField(keys) {
+    return html`<label class="check">
+        <input type="checkbox" name="revoke" />
+        <span class="lock-cell grow">
+            <strong>Also revoke the lease, so that the client notices</strong>
+            <small
+                >This removes everything on the lease: ${count(keys, "key")}, and any other locks and service
+                instances.</small
+            >
+        </span>
+    </label>`;
 }
 
 /** @param {Api<"DescribeLockResponse">} lock */
