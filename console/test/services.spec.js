@@ -1,5 +1,16 @@
 import { freeAddresses, startEnvoy } from "./support/envoy.js";
-import { base64, call, cli, expect, expectAccessible, HOSTILE, test, text, tokenFor } from "./support/fixtures.js";
+import {
+    base64,
+    button,
+    call,
+    cli,
+    expect,
+    expectAccessible,
+    HOSTILE,
+    test,
+    text,
+    tokenFor,
+} from "./support/fixtures.js";
 
 const POLICY = `service: shop
 timeout: 2s
@@ -53,7 +64,6 @@ function store(namespace) {
 }
 
 const link = (page, name) => page.getByRole("main").getByRole("link", { name, exact: true });
-const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 const row = (page, content) => page.getByRole("row").filter({ hasText: content });
 
 test("a failing instance is found, drained, weighted and deregistered", async ({ page, open, namespace }) => {
@@ -140,6 +150,11 @@ test("the slider shifts a canary, and keeps comments and a concurrent change", a
     expect(await services.content()).toBe(
         theirs.replace("weight: 95", "weight: 75").replace("weight: 5", "weight: 25"),
     );
+
+    const draft = { key: { group: "store.traffic", name: "shop" }, type: "CONFIG_TYPE_YAML", content: base64(POLICY) };
+    await call("config/start-gray", { namespace, draft, rule: { percent: 10 } });
+    await expect(link(page, "Open the canary release")).toBeVisible();
+    await expect(page.getByRole("slider")).toBeHidden();
 });
 
 test("a reader sees the rules and explains requests, and is offered no change", async ({ page, open, namespace }) => {
@@ -214,7 +229,7 @@ test("the demo's gateway is shown and explained, and a split in it is shifted", 
     await link(page, "Listeners and security").click();
     await expect(row(page, "127.0.0.1:8080")).toContainText("Redirects to HTTPS");
     await expect(row(page, "customers")).toContainText("shop-api");
-    await link(page, "Explain a request").click();
+    await link(page, "Explain").click();
     const result = page.getByRole("region", { name: "Result" });
     await expect(result).toContainText("Response 404");
     await page.getByLabel("Path").fill("/charges");

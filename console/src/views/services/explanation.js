@@ -24,7 +24,7 @@ export function explanation(result) {
     );
     const applied = settings(result).filter(([, value]) => value);
     return html`<div class="stack" role="status">
-            ${decisions(result)}${card("Destination", html`<div class="card-body">${destinations(result)}</div>`)}
+            ${tokenRequirement(result)}${decisions(result)}${card("Destination", html`<div class="card-body">${destinations(result)}</div>`)}
         </div>
         ${
             steps.length
@@ -45,6 +45,15 @@ export function explanation(result) {
                   )
                 : nothing
         }`;
+}
+
+/** @param {Result} result */
+function tokenRequirement(result) {
+    if (!("jwt" in result) || !result.jwt.length || result.jwt.includes("none")) return nothing;
+    return notice(
+        "info",
+        `The request needs a valid JWT from ${result.jwt.join(" or ")}. This page does not verify tokens.`,
+    );
 }
 
 /**

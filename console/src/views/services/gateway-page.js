@@ -15,7 +15,7 @@ import { Registry } from "./registry.js";
 import { rolloutStatus } from "./rollout.js";
 import { routeDiagram } from "./route-diagram.js";
 
-const TABS = { "": "Routes", settings: "Listeners and security", explain: "Explain a request" };
+const TABS = { "": "Routes", settings: "Listeners and security", explain: "Explain" };
 const HOSTS_PER_PAGE = 10;
 
 /** One gateway. */

@@ -42,6 +42,7 @@ function connection(client) {
         ["Software", printable(client.software) || undefined],
         ["Address", client.address],
         ["Inbound", client.inbound.join(", ") || undefined],
+        ["Metrics", client.metrics || undefined],
         ["Namespace", client.namespace],
         ["Zone", printable(client.zone) || undefined],
         ["User", client.principal || "anonymous"],

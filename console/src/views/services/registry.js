@@ -64,7 +64,8 @@ export class Registry {
         for (const state of /** @type {Registered[]} */ (message.instances))
             this.#instances.set(instanceKey(state.instance), state);
         this.#complete ||= message.complete;
-        if (this.#complete) this.#timer ||= setTimeout(() => this.#show(), message.complete ? 0 : BATCH_MS);
+        if (this.#complete && !this.#timer)
+            this.#timer = setTimeout(() => this.#show(), message.complete ? 0 : BATCH_MS);
     }
 
     #show() {

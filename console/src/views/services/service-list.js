@@ -100,7 +100,8 @@ function policySummary(policy) {
     if (!policy) return nothing;
     const { service, routes, authorization } = policy;
     const split = routes.find(({ targets }) => targets.length > 1)?.targets.map(({ weight }) => weight ?? 0);
-    const features = [split ? `split ${split.join("/")}` : "", authorization ? "authorization" : ""].filter(Boolean);
+    const rules = authorization?.mode === "ENFORCEMENT_OBSERVE" ? "authorization (observe)" : "authorization";
+    const features = [split ? `split ${split.join("/")}` : "", authorization ? rules : ""].filter(Boolean);
     return html`<div class="row">
         <a href=${href("services", { service, tab: "traffic" })}
             >${routes.length ? count(routes.length, "route") : "Default route"}</a

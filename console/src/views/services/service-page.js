@@ -17,7 +17,7 @@ import { entryActions, mayAccess, refreshOnPublication, TRAFFIC } from "./polici
 import { Registry } from "./registry.js";
 import { trafficTab } from "./traffic-tab.js";
 
-const TABS = { "": "Instances", traffic: "Traffic", authorization: "Authorization", explain: "Explain a request" };
+const TABS = { "": "Instances", traffic: "Traffic", authorization: "Authorization", explain: "Explain" };
 
 const PROTECTED =
     "Too few instances are healthy, so the service is protected: critical instances also get requests until enough have recovered.";
