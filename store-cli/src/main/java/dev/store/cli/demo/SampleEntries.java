@@ -148,7 +148,9 @@ final class SampleEntries {
                     countries = ["ES", "FR", "IT"]
                     """,
                     List.of()),
-SampleTraffic.PAYMENTS, SampleTraffic.ORDERS, SampleTraffic.GATEWAY);
+            SampleTraffic.PAYMENTS,
+            SampleTraffic.ORDERS,
+            SampleTraffic.GATEWAY);
 
     private SampleEntries() {}
 }

@@ -46,7 +46,11 @@ final class SampleTraffic {
                     "99}\n      - {subset: canary, weight: 1}",
                     "90}\n      - {subset: canary, weight: 10}")));
 
-    static final Entry ORDERS = new Entry("store.traffic/orders", ConfigType.CONFIG_TYPE_YAML, "checkout-team", "Authorization rules on trial",
+    static final Entry ORDERS = new Entry(
+            "store.traffic/orders",
+            ConfigType.CONFIG_TYPE_YAML,
+            "checkout-team",
+            "Authorization rules on trial",
             """
             service: orders
             timeout: 8s
@@ -56,9 +60,14 @@ final class SampleTraffic {
               mode: observe
               allow:
                 - {from: [cart, storefront], paths: [/shop.Orders/*]}
-            """, List.of());
+            """,
+            List.of());
 
-    static final Entry GATEWAY = new Entry("store.gateway/edge", ConfigType.CONFIG_TYPE_YAML, "platform-team", "The shop's public entry point",
+    static final Entry GATEWAY = new Entry(
+            "store.gateway/edge",
+            ConfigType.CONFIG_TYPE_YAML,
+            "platform-team",
+            "The shop's public entry point",
             """
             gateway: edge
             certificate: self-signed
@@ -96,7 +105,8 @@ final class SampleTraffic {
                     redirect: {path: /offers, status: 302}
                   - name: pages
                     target: {service: storefront}
-            """, List.of(new Edit("risk-team", "Slow down repeated charges", "requests: 60", "requests: 10")));
+            """,
+            List.of(new Edit("risk-team", "Slow down repeated charges", "requests: 60", "requests: 10")));
 
     private SampleTraffic() {}
 }
