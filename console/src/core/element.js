@@ -21,13 +21,20 @@ export class Component extends LitElement {
     }
 }
 
+/** @type {Map<string, Promise<unknown>>} */
+const styleSheets = new Map();
+
 /**
- * Adds a style sheet to the page, and resolves when it has loaded or failed to.
+ * Adds a style sheet to the page once, and resolves when it has loaded or failed to.
  * @param {string} url
  * @returns {Promise<unknown>}
  */
 export function loadStyles(url) {
+    const known = styleSheets.get(url);
+    if (known) return known;
     const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: url });
     document.head.append(link);
-    return new Promise((resolve) => (link.onload = link.onerror = resolve));
+    const loading = new Promise((resolve) => (link.onload = link.onerror = resolve));
+    styleSheets.set(url, loading);
+    return loading;
 }

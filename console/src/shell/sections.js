@@ -1,3 +1,4 @@
+import { loadStyles } from "../core/element.js";
 import { can } from "../core/session.js";
 
 /**
@@ -11,27 +12,36 @@ import { can } from "../core/session.js";
 
 /** @type {Section[]} */
 export const SECTIONS = [
-    { view: "", label: "Overview", icon: "overview", load: () => import("../views/overview/index.js") },
+    { view: "", label: "Overview", icon: "overview", load: () => loadView("overview") },
     {
         view: "services",
         label: "Services",
         icon: "services",
         kind: "services",
-        load: () => import("../views/services/index.js"),
+        load: () => loadView("services"),
     },
     {
         view: "config",
         label: "Configuration",
         icon: "file",
         kind: "configuration",
-        load: () => import("../views/config/index.js"),
+        load: () => loadView("config"),
     },
-    { view: "keys", label: "Keys", icon: "key", kind: "keys", load: () => import("../views/keys/index.js") },
-    { view: "locks", label: "Locks", icon: "lock", kind: "locks", load: () => import("../views/locks/index.js") },
-    { view: "events", label: "Events", icon: "activity", load: () => import("../views/events/index.js") },
-    { view: "access", label: "Access", icon: "shield", load: () => import("../views/access/index.js") },
+    { view: "keys", label: "Keys", icon: "key", kind: "keys", load: () => loadView("keys") },
+    { view: "locks", label: "Locks", icon: "lock", kind: "locks", load: () => loadView("locks") },
+    { view: "events", label: "Events", icon: "activity", load: () => loadView("events") },
+    { view: "access", label: "Access", icon: "shield", load: () => loadView("access") },
 ];
 
 export function visibleSections() {
     return SECTIONS.filter((section) => !section.kind || can("read", section.kind));
+}
+
+/**
+ * Loads a view's style sheet beside its modules, which would request it only after all of them have arrived.
+ * @param {string} name the view's directory
+ */
+function loadView(name) {
+    void loadStyles(import.meta.resolve(`../views/${name}/${name}.css`));
+    return import(`../views/${name}/index.js`);
 }
