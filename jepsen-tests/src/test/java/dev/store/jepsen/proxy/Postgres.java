@@ -35,7 +35,7 @@ public final class Postgres implements AutoCloseable {
         return port;
     }
 
-    /** Runs a query with {@code psql} on a new connection to a loopback port, and returns the result or the error. */
+    /** Runs a query with psql on a new connection to a loopback port, and returns the result or the error. */
     static String query(int port, String sql) {
         try {
             Process psql = new ProcessBuilder(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.Gson;
 import com.google.gson.reflect.TypeToken;
 import com.sun.net.httpserver.HttpServer;
+import dev.store.api.v1.ListXdsClientsRequest;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsDumpResponse;
@@ -297,5 +298,20 @@ class ProxyTelemetryIT {
         assertThat(client.send(anonymous, HttpResponse.BodyHandlers.discarding())
                         .statusCode())
                 .isEqualTo(403);
+    }
+
+    @Test
+    void aLogFileThatCannotBeOpenedIsReported() {
+        String flags = "--listen 127.0.0.1:%d --access-log %s/missing/a.log".formatted(Ports.free(), mesh.directory());
+        ListXdsClientsRequest refused =
+                ListXdsClientsRequest.newBuilder().setRefused(true).build();
+
+        try (EnvoyProcess envoy = mesh.envoy("cart", flags)) {
+            envoy.await("the rejection", () -> XdsGrpc.newBlockingStub(
+                            mesh.cluster().channel())
+                    .listClients(refused)
+                    .toString()
+                    .contains("missing/a.log"));
+        }
     }
 }

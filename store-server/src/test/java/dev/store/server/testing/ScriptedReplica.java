@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A fake replica whose state a test sets, for components that only read its state and propose commands. */
 public final class ScriptedReplica implements Replica {
+    private volatile int featureLevel = FeatureLevel.NEWEST;
     private final List<Command> proposed = new ArrayList<>();
     private MemberRole role = MemberRole.MEMBER_ROLE_LEADER;
     private long revision = 1;
@@ -54,6 +55,10 @@ public final class ScriptedReplica implements Replica {
 
     public void setSnapshots(Function<Path, CompletableFuture<SnapshotFile>> snapshots) {
         this.snapshots = snapshots;
+    }
+
+    public void setFeatureLevel(int featureLevel) {
+        this.featureLevel = featureLevel;
     }
 
     public void setRole(MemberRole role) {
@@ -87,7 +92,7 @@ public final class ScriptedReplica implements Replica {
 
     @Override
     public int featureLevel() {
-        return FeatureLevel.NEWEST;
+        return featureLevel;
     }
 
     @Override

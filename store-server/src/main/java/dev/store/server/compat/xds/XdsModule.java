@@ -84,7 +84,8 @@ public final class XdsModule implements ServerModule {
         ProxyCertificates proxyCertificates =
                 ProxyCertificates.open(serverContext.settings().tls());
         if (proxyCertificates != null) {
-            proxyCertificates.onChange(() -> registry.changed(ResourceName.SECRETS));
+            // Besides its secrets, the clusters of a proxy depend on whether it has a certificate.
+            proxyCertificates.onChange(registry::replaced);
             certificates = proxyCertificates;
             gatewayCertificates.use(proxyCertificates);
         }

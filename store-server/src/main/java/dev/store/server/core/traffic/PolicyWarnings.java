@@ -38,6 +38,11 @@ public final class PolicyWarnings {
                     .forEach(name -> notes.add(
                             position + ".headers: proxies may set or remove " + name + " before they match routes"));
         });
+        if (policy.getRoutesList().stream()
+                .flatMap(route -> route.getTargetsList().stream())
+                .anyMatch(target -> !target.getPort().isEmpty() || target.hasTls())) {
+            notes.add("port and tls of a target: not applied by the Java client");
+        }
         return notes;
     }
 

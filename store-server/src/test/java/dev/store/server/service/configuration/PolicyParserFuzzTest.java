@@ -33,6 +33,11 @@ class PolicyParserFuzzTest {
             fault: {delay: 1s, delayPercent: 1}
             failoverZones: [a, b]
             slowStart: 30s
+            """, """
+            tls: {mode: mutual}
+            healthPaths: [/health]
+            authorization: {mode: observe, allow: [{from: [shop, "spiffe://a/*"], methods: POST, paths: [/a/*, /é]}]}
+            route: {target: {port: admin, tls: {serverName: a.test, ca: /ca.pem}}, idleTimeout: 1m}
             """);
 
     @Test

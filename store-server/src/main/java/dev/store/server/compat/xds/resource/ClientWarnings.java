@@ -1,14 +1,33 @@
 package dev.store.server.compat.xds.resource;
 
+import dev.store.api.v1.Encryption;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.server.core.traffic.CallerRules;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Describes the parts of traffic policies that an xDS client cannot apply, for {@code store xds clients}. */
 public final class ClientWarnings {
+    private static final Map<String, Predicate<TrafficRoute>> PROXY_FEATURES = Map.of(
+            "idleTimeout",
+            route -> route.getRules().getIdleTimeoutMs() > 0,
+            "rateLimit",
+            route -> route.getRules().hasRateLimit(),
+            "redirect",
+            TrafficRoute::hasRedirect,
+            "rewrite",
+            TrafficRoute::hasRewrite,
+            "mirror",
+            TrafficRoute::hasMirror,
+            "requestHeaders",
+            TrafficRoute::hasRequestHeaders,
+            "responseHeaders",
+            TrafficRoute::hasResponseHeaders);
+
     private ClientWarnings() {}
 
     /**
@@ -27,7 +46,7 @@ public final class ClientWarnings {
         if (!nodeInfo.certified() && (policy.hasTls() || !isReadable)) {
             warnings.add("has no certificate, so it accepts no TLS for " + service
                     + (enforced ? " and no rule allows a caller" : "")
-                    + (nodeInfo.isProxy() ? "; see tls.proxy-certificates" : "; see --app-cert"));
+                    + certificateHint(nodeInfo));
         }
         if (policy.hasAuthorization() && !enforced && !nodeInfo.isProxy()) {
             warnings.add("gRPC servers have no observe mode: the calls that the rules of " + service
@@ -36,19 +55,37 @@ public final class ClientWarnings {
         return warnings;
     }
 
-    /** The warnings for a gRPC application that calls a cluster of a service. */
-    public static List<String> ofGrpcClient(ResourceName cluster, TrafficPolicy policy) {
-        List<String> warnings = new ArrayList<>();
+    /** The warnings for a client that calls a cluster of a service. */
+    public static List<String> ofCluster(ResourceName cluster, TrafficPolicy policy, NodeInfo nodeInfo) {
         if (cluster.targetTls() != null) {
-            warnings.add("gRPC clients cannot apply the tls of a target, so calls to that target of "
-                    + cluster.service() + " fail");
+            return nodeInfo.isProxy()
+                    ? List.of()
+                    : List.of("gRPC clients cannot apply the tls of a target, so calls to that target of "
+                            + cluster.service() + " fail");
         }
-        if (Stream.concat(
-                        Stream.of(policy.getRules()),
-                        policy.getRoutesList().stream().map(TrafficRoute::getRules))
-                .anyMatch(rules -> rules.getIdleTimeoutMs() > 0)) {
-            warnings.add("gRPC clients ignore the idleTimeout of " + cluster.service());
-        }
-        return warnings;
+        boolean needsCertificate =
+                policy.getTls().getMode() == Encryption.ENCRYPTION_MUTUAL || CallerRules.isEnforced(policy);
+        return needsCertificate && !nodeInfo.certified()
+                ? List.of("has no certificate, so its calls to " + cluster.service() + " fail"
+                        + certificateHint(nodeInfo))
+                : List.of();
+    }
+
+    /** The warnings for a gRPC application that has the routes of a service. */
+    public static List<String> ofGrpcRoutes(String service, TrafficPolicy policy) {
+        List<TrafficRoute> routes = new ArrayList<>(policy.getRoutesList());
+        routes.add(TrafficRoute.newBuilder().setRules(policy.getRules()).build());
+        String ignored = PROXY_FEATURES.entrySet().stream()
+                .filter(feature -> routes.stream().anyMatch(feature.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return ignored.isEmpty()
+                ? List.of()
+                : List.of("gRPC clients ignore these parts of the policy of " + service + ": " + ignored);
+    }
+
+    private static String certificateHint(NodeInfo nodeInfo) {
+        return nodeInfo.isProxy() ? "; see tls.proxy-certificates" : "; see --app-cert";
     }
 }

@@ -55,6 +55,11 @@ public record NodeInfo(
                                 .getBoolValue());
     }
 
+    /** The same properties for a client that has a certificate. */
+    public NodeInfo withCertificate() {
+        return new NodeInfo(namespace, region, zone, isProxy, isJava, true);
+    }
+
     /** The same properties without the locality, for resources that do not depend on it. */
     NodeInfo withoutLocality() {
         return new NodeInfo(namespace, "", "", isProxy, isJava, certified);

@@ -28,6 +28,12 @@ public final class ProxySecrets {
     /** The secret name of the CA bundle. */
     static final String CA_BUNDLE = "authorities";
 
+    /**
+     * Ends the names of these two secrets in the resources for a proxy that has no certificate yet. Those have another fetch timeout, for which
+     * Envoy keeps a separate copy of a secret. Envoy requests each name only once, so a second copy of the same name would stay empty.
+     */
+    static final String AWAITED = "+awaited";
+
     private final @Nullable ProxyCertificates files;
     private final Authorizer authorizer;
 
@@ -65,11 +71,11 @@ public final class ProxySecrets {
         }
         Secret.Builder secret = Secret.newBuilder().setName(name);
         switch (name.startsWith(GATEWAY_PREFIX) ? CERTIFICATE : name) {
-            case CERTIFICATE ->
+            case CERTIFICATE, CERTIFICATE + AWAITED ->
                 secret.setTlsCertificate(TlsCertificate.newBuilder()
                         .setCertificateChain(inline(pair.certificate()))
                         .setPrivateKey(inline(pair.key())));
-            case CA_BUNDLE ->
+            case CA_BUNDLE, CA_BUNDLE + AWAITED ->
                 secret.setValidationContext(
                         CertificateValidationContext.newBuilder().setTrustedCa(inline(files.authorities())));
             default -> {

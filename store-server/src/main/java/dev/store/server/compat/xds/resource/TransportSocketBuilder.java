@@ -218,7 +218,10 @@ public final class TransportSocketBuilder {
             // secret that comes later.
             source.setInitialFetchTimeout(Durations.fromMillis(1));
         }
-        return SdsSecretConfig.newBuilder().setName(name).setSdsConfig(source).build();
+        return SdsSecretConfig.newBuilder()
+                .setName(nodeInfo.certified() ? name : name + ProxySecrets.AWAITED)
+                .setSdsConfig(source)
+                .build();
     }
 
     private static StringMatcher exactly(String name) {

@@ -100,7 +100,9 @@ public final class MemberRollout {
             if (runsChangedGateway(client, change)) {
                 tally.add(withObstacles(describe(client, settled, rejections, allReasons ? null : services), stream));
             } else if (progress.concerned() || rejections.stream().anyMatch(rejection -> rejection.service() != null)) {
-                tally.add(describe(client, settled, rejections, allReasons ? null : services));
+                tally.add(describe(client, settled, rejections, allReasons ? null : services).toBuilder()
+                        .addAllNotes(stream.warnings(services))
+                        .build());
             }
         }
         // Read last: if no newer version is found, the streams cannot have been serving one.

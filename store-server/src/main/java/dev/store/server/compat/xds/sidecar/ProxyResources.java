@@ -1,10 +1,13 @@
 package dev.store.server.compat.xds.sidecar;
 
 import dev.store.api.v1.XdsClient;
+import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +58,13 @@ public interface ProxyResources {
         return false;
     }
 
-    /** Adds the service that the proxy serves, and the parts of policies that it cannot apply. */
-    default void describe(XdsClient.Builder description) {}
+    /**
+     * Adds the service that the proxy serves, and the parts of policies that it cannot apply.
+     *
+     * @param nodeInfo the proxy's current properties
+     * @param about selects the services to describe
+     */
+    default void describe(XdsClient.Builder description, NodeInfo nodeInfo, Predicate<ResourceName> about) {}
 
     /** The policies that the proxy has rejected. */
     default Stream<Rejection> rejections() {

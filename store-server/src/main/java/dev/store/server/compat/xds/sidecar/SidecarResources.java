@@ -227,13 +227,13 @@ public final class SidecarResources implements ProxyResources {
     }
 
     @Override
-    public void describe(XdsClient.Builder description) {
-        if (!inbound.isEmpty()) {
+    public void describe(XdsClient.Builder description, NodeInfo nodeInfo, Predicate<ResourceName> about) {
+        if (!inbound.isEmpty() && about.test(served)) {
             TrafficPolicy policy = policy(served);
             description
                     .setServes(served.service())
-                    .addAllWarnings(ClientWarnings.ofServer(
-                            served.service(), policy, scope.nodeInfo(), isReadable.test(served)));
+                    .addAllWarnings(
+                            ClientWarnings.ofServer(served.service(), policy, nodeInfo, isReadable.test(served)));
             inbound.values()
                     .forEach(port -> description.addInbound(port.listen().toString()));
             if (inbound.values().stream().anyMatch(port -> port.protocol() == Protocol.TCP)) {
@@ -245,6 +245,9 @@ public final class SidecarResources implements ProxyResources {
             }
         }
         for (Tcp port : tcp.values()) {
+            if (!about.test(port.service())) {
+                continue;
+            }
             String prefix = "the TCP port " + port.listen() + " ";
             String service = port.service().service();
             if (!isReadable.test(port.service())) {

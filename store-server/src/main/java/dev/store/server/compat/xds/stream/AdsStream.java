@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,11 +107,21 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     /** Describes the client, with its ACK state for each resource type. */
     public final XdsClient describe() {
+        return describeFor(name -> true);
+    }
+
+    /** The parts of these services' policies that the client cannot apply. */
+    public final List<String> warnings(Set<ServiceKey> services) {
+        return describeFor(name -> services.contains(new ServiceKey(name.namespace(), name.service())))
+                .getWarningsList();
+    }
+
+    private XdsClient describeFor(Predicate<ResourceName> about) {
         synchronized (ackStates) {
             XdsClient.Builder client = description.toBuilder();
             ackStates.values().forEach(ackState -> client.addKinds(ackState.describe(rejections)));
             if (resources != null) {
-                resources.describe(client, ackStates.values());
+                resources.describe(client, ackStates.values(), about);
             }
             return client.build();
         }

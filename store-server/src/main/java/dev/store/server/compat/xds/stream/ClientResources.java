@@ -27,6 +27,7 @@ import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.gateway.GatewayParser;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The resources as one xDS client sees them, given its node identity, its permissions and the canary releases that select it. */
@@ -101,6 +102,13 @@ final class ClientResources {
         return nodeInfo;
     }
 
+    /** A proxy's certificate can be installed after it has connected. A proxy keeps a certificate that is removed. */
+    private NodeInfo currentNodeInfo() {
+        return nodeInfo.isProxy() && !nodeInfo.certified() && context.secrets().has(caller)
+                ? nodeInfo.withCertificate()
+                : nodeInfo;
+    }
+
     /** The resources that are built for this client as a whole; null if it is a gRPC application. */
     @Nullable
     ProxyResources proxy() {
@@ -152,26 +160,31 @@ final class ClientResources {
         }
         return kind == ResourceKind.ROUTES
                 ? context.resources().routes(name, nodeInfo, client, this::isReadable)
-                : context.resources().get(kind, name, nodeInfo, client, isReadable(name));
+                : context.resources().get(kind, name, currentNodeInfo(), client, isReadable(name));
     }
 
     /**
      * Adds the service that the client serves, and the parts of policies that it cannot apply.
      *
      * @param ackStates the client's subscriptions
+     * @param about selects the services to describe
      */
-    void describe(XdsClient.Builder description, Collection<AckState> ackStates) {
+    void describe(XdsClient.Builder description, Collection<AckState> ackStates, Predicate<ResourceName> about) {
         if (proxy != null) {
-            proxy.describe(description);
-            description.addAllWarnings(gatewayObstacles());
+            proxy.describe(description, currentNodeInfo(), about);
+            if (about.test(ResourceName.ofAll("", nodeInfo.namespace()))) {
+                description.addAllWarnings(gatewayObstacles());
+            }
             if (!gateway.isEmpty() && context.gateways().versionFor(client, nodeInfo.namespace(), gateway) == null) {
                 description.addWarnings(
                         "has no listeners, because the gateway " + description.getGateway() + " does not exist");
             }
-        } else {
-            ackStates.forEach(ackState -> ackState.subscription()
-                    .items()
-                    .forEach(item -> describeGrpc(description, ackState.kind(), item.name())));
+        }
+        for (AckState ackState : ackStates) {
+            ackState.subscription().items().stream()
+                    .map(SubscribedResource::name)
+                    .filter(about)
+                    .forEach(name -> describeResource(description, ackState.kind(), name));
         }
         List<String> warnings = description.getWarningsList().stream()
                 .distinct()
@@ -180,7 +193,10 @@ final class ClientResources {
         description.clearWarnings().addAllWarnings(warnings);
     }
 
-    private void describeGrpc(XdsClient.Builder description, ResourceKind kind, ResourceName name) {
+    private void describeResource(XdsClient.Builder description, ResourceKind kind, ResourceName name) {
+        if (kind != ResourceKind.CLUSTER && kind != ResourceKind.LISTENER && kind != ResourceKind.ROUTES) {
+            return;
+        }
         TrafficPolicy policy = context.resources()
                 .outline()
                 .policy(new ServiceKey(name.namespace(), name.service()), client)
@@ -193,7 +209,9 @@ final class ClientResources {
                     .addInbound(name.port())
                     .addAllWarnings(ClientWarnings.ofServer(name.service(), policy, nodeInfo, isReadable(name)));
         } else if (kind == ResourceKind.CLUSTER) {
-            description.addAllWarnings(ClientWarnings.ofGrpcClient(name, policy));
+            description.addAllWarnings(ClientWarnings.ofCluster(name, policy, currentNodeInfo()));
+        } else if (kind == ResourceKind.ROUTES && !nodeInfo.isProxy()) {
+            description.addAllWarnings(ClientWarnings.ofGrpcRoutes(name.service(), policy));
         }
     }
 

@@ -79,7 +79,7 @@ public final class ProxyScrapeTargets implements HttpAdapter {
                 .map(ProxyScrapeTargets::group)
                 .distinct()
                 .forEach(groups::add);
-        HttpData json = HttpData.ofUtf8(groups.toString());
+        HttpData json = HttpData.ofUtf8(groups + "\n");
         LargeHttpResponses.need(context, json.length());
         return LargeHttpResponses.send(context, MediaType.JSON, json);
     }
