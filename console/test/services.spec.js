@@ -235,6 +235,8 @@ test("the demo's gateway is shown and explained, and a split in it is shifted", 
     await page.getByLabel("Path").fill("/charges");
     await expect(result).toContainText(/payments \/ stable.*90%.*JWT\s*customers/s);
     await expect(result).toContainText("Denied by payments");
+    await page.getByLabel("Identity").fill("orders");
+    await expect(result).toContainText("Allowed by payments");
     await link(page, "History").click();
     await expect(page.getByText("Slow down repeated charges").first()).toBeVisible();
     await cli("demo", "clear", "--namespace", namespace);

@@ -27,10 +27,11 @@ class ExplainForm extends View {
                 host: host?.trim(),
                 path: path.trim() || "/",
                 zone: zone?.trim(),
+                from: from?.trim(),
                 headers: parseHeaders(headers),
             };
             return service
-                ? call("traffic/explain", { ...request, service, from: from?.trim() }, { signal })
+                ? call("traffic/explain", { ...request, service }, { signal })
                 : call("gateway/explain", { ...request, gateway, port: Number(port) || 0 }, { signal });
         },
         { keep: true, everyMs: POLL_MS },
@@ -98,7 +99,7 @@ class ExplainForm extends View {
                 )}
                 ${field("Path", this.#input("path", "/"))}
             </div>
-            ${gateway ? nothing : field("Caller", this.#input("from", "No certificate"), "The name in the caller's certificate.")}
+            ${gateway ? field("Identity", this.#input("from", gateway.identity || gateway.gateway), "The name in the certificate that the gateway presents to services.") : field("Caller", this.#input("from", "No certificate"), "The name in the caller's certificate.")}
             ${field("Host", this.#input("host", gateway?.hosts[0]?.names[0]))}
             ${field("Headers", headers, "One on each line, such as x-canary: yes")}
             ${listeners ? field("Listener", this.#select("port", [["", "The first that does not redirect"], ...listeners])) : nothing}
