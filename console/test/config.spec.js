@@ -140,7 +140,8 @@ test("a canary release reaches a real subscriber, and is aborted or promoted", a
     stored,
 }) => {
     await publish("max: 1\n");
-    const subscriber = spawnCli("config", "watch", entry, "-n", namespace, "--as", "shop-1", "--as-label", "zone=b");
+    const identity = ["--as", "shop-1", "--as-label", "zone=b"];
+    const subscriber = spawnCli("config", "watch", entry, "-n", namespace, "--timeout", "60s", ...identity);
     const row = page.getByRole("row", { name: /shop-1/ });
     const start = async (content, labels) => {
         await link(page, "Edit").click();

@@ -20,6 +20,8 @@ const SHOTS = [
         prepare: (page) => link(page, "inventory-2").click(),
     },
     { name: "explain", view: "services", params: { service: "payments", tab: "explain" } },
+    { name: "authorization", view: "services", params: { service: "payments", tab: "authorization" } },
+    { name: "gateway", view: "services", params: { gateway: "edge" } },
     { name: "gateways", view: "services", params: { tab: "gateways" } },
     { name: "proxies", view: "services", params: { tab: "proxies" } },
     { name: "config", view: "config" },
@@ -100,7 +102,7 @@ async function photograph(page, { name, docs }) {
 }
 
 test("screenshots", async ({ page, open }) => {
-    const demo = spawnCli("demo", "fill", "--stay");
+    const demo = spawnCli("demo", "fill", "--stay", "--timeout", "60s");
     const done = new AbortController();
     const readers = [1, 2, 3].map((node) => sendReads(node, done.signal));
     try {
