@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +33,7 @@ class SmokeIT {
         Shell store =
                 new Shell(directory, "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(base, base + 10, base + 20));
         try {
-            store.run("cluster", "start", "--base-port", String.valueOf(base));
+            openTheConsole(store.run("cluster", "start", "--base-port", String.valueOf(base)));
             store.run("put", "greeting", "hello");
             killTheLeaderUnderAWatch(store);
             store.run("snapshot", "save", "backup.snap");
@@ -38,6 +41,13 @@ class SmokeIT {
             store.start("cluster", "destroy", "--yes").process().waitFor();
         }
         restore(base);
+    }
+
+    private static void openTheConsole(String startOutput) throws IOException {
+        String url = startOutput.replaceFirst("(?s).*\nconsole +(\\S+).*", "$1");
+        try (InputStream page = URI.create(url).toURL().openStream()) {
+            assertThat(page).asString(StandardCharsets.UTF_8).contains("<store-app");
+        }
     }
 
     private static void killTheLeaderUnderAWatch(Shell store) throws IOException, InterruptedException {

@@ -81,6 +81,11 @@ record ClusterLayout(Path directory, int size, int basePort, boolean secure) {
         return text.toString();
     }
 
+    /** Returns the address of the web console on the first node. */
+    String consoleUrl() {
+        return (secure ? "https://" : "http://") + node(1).endpoint() + "/ui/";
+    }
+
     /** Reads the layout that is saved in a directory. Returns empty if there is none. */
     static Optional<ClusterLayout> read(Path directory) {
         Path file = directory.resolve(FILE);

@@ -80,6 +80,7 @@ final class ClusterStart extends LocalCommand {
                     .field("folder", directory.toString())
                     .field("endpoints", layout.endpointText())
                     .field("context", contextName)
+                    .field("console", layout.consoleUrl())
                     .array("nodes");
             for (NodeState state : cluster.states()) {
                 LocalNode node = state.node();
@@ -133,7 +134,9 @@ final class ClusterStart extends LocalCommand {
         boolean standard = layout.basePort() == BASE_PORT_DEFAULT && layout.size() <= NODES_DEFAULT;
         context.println("endpoints " + layout.endpointText());
         context.println("directory " + layout.directory());
+        context.println("console   " + layout.consoleUrl());
         if (layout.secure()) {
+            context.println("          sign in with the token in " + new LocalSecurity(layout.directory()).token());
             context.println("context   " + contextName + ", as administrator");
         }
         context.println("");
