@@ -7,6 +7,8 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
+import dev.store.api.v1.WatchEventsRequest;
+import dev.store.api.v1.WatchEventsResponse;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
 import dev.store.api.v1.WatchServicesRequest;
@@ -17,9 +19,9 @@ import java.util.OptionalLong;
  * Maps between the ids of server-sent events and the revisions of one stream. An event has an id only if the client
  * has the complete state of that revision once it has received the event.
  *
- * <p>A key watch resumes with the first event after the id. The other streams send their whole state again, and the id
- * only ensures that the state is not older, even on another member. Streams that send their state and take no revision
- * have no ids.
+ * <p>A key watch and the change feed resume with the first event after the id. The other streams send their whole
+ * state again, and the id only ensures that the state is not older, even on another member. Streams that send their
+ * state and take no revision have no ids.
  */
 final class ResumePoints {
     /** Whether the stream is still sending its initial state. */
@@ -51,6 +53,9 @@ final class ResumePoints {
                     .setCreate(watch.getCreate().toBuilder().setSnapshot(false).setStartRevision(revision + 1))
                     .build();
         }
+        if (request instanceof WatchEventsRequest watch) {
+            return watch.toBuilder().setStartRevision(revision + 1).build();
+        }
         if (request instanceof WatchServicesRequest watch) {
             return watch.toBuilder()
                     .setAtLeastRevision(Math.max(revision, watch.getAtLeastRevision()))
@@ -69,6 +74,9 @@ final class ResumePoints {
     OptionalLong idOf(Message response) {
         if (response instanceof WatchResponse watch) {
             return idOfWatch(watch);
+        }
+        if (response instanceof WatchEventsResponse events) {
+            return OptionalLong.of(events.getRevision());
         }
         if (response instanceof WatchServicesResponse services) {
             return afterSnapshot(services.getComplete(), services.getRevision());
