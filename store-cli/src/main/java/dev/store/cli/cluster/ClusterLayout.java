@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of a local cluster. It is saved in the cluster's directory, so that later commands use the same layout.
@@ -21,8 +22,14 @@ import java.util.StringJoiner;
  * @param size the number of nodes
  * @param basePort the first port of the first node
  * @param secure whether TLS and access control are enabled
+ * @param proxyCertificates the {@code tls.proxy-certificates} of a new cluster; only the nodes' settings files keep it
  */
-record ClusterLayout(Path directory, int size, int basePort, boolean secure) {
+record ClusterLayout(
+        Path directory,
+        int size,
+        int basePort,
+        boolean secure,
+        @Nullable Path proxyCertificates) {
     /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
@@ -32,7 +39,7 @@ record ClusterLayout(Path directory, int size, int basePort, boolean secure) {
 
     /** Creates the layout of a cluster without TLS and access control. */
     ClusterLayout(Path directory, int size, int basePort) {
-        this(directory, size, basePort, false);
+        this(directory, size, basePort, false, null);
     }
 
     ClusterLayout {
@@ -100,7 +107,8 @@ record ClusterLayout(Path directory, int size, int basePort, boolean secure) {
                     directory,
                     number(properties, "nodes"),
                     number(properties, "base-port"),
-                    properties.getProperty("secure", "").equals("true")));
+                    properties.getProperty("secure", "").equals("true"),
+                    null));
         } catch (IOException e) {
             throw ClusterDirectory.unusable(directory, e);
         } catch (IllegalArgumentException e) {
@@ -144,6 +152,9 @@ record ClusterLayout(Path directory, int size, int basePort, boolean secure) {
         yaml.append("raft:\n  listen: ").append(node.raftEndpoint()).append('\n');
         if (secure) {
             yaml.append(LocalSecurity.settings(node));
+            if (proxyCertificates != null) {
+                yaml.append(LocalSecurity.proxySetting(proxyCertificates));
+            }
         }
         yaml.append("cluster:\n  name: local\n  members:\n");
         for (LocalNode member : nodes()) {

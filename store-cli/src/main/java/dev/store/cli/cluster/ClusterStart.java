@@ -6,6 +6,7 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,15 @@ final class ClusterStart extends LocalCommand {
             description =
                     "Enable TLS and access control, and save an administrator's credentials as the current context.")
     boolean secure;
+
+    @Option(
+            names = "--proxy-certificates",
+            paramLabel = "DIR",
+            order = 5,
+            description =
+                    "With --secure: the directory of the certificates that the nodes send to gateways and sidecars.")
+    @Nullable
+    Path proxyCertificates;
 
     @Option(
             names = "--wait",
@@ -99,14 +109,18 @@ final class ClusterStart extends LocalCommand {
     }
 
     /** Returns the layout to start. A layout saved in the directory is reused, and the options must agree with it. */
-    private ClusterLayout layout(Path directory) {
+    private ClusterLayout layout(Path directory) throws IOException {
         Optional<ClusterLayout> saved = ClusterLayout.read(directory);
+        if (proxyCertificates != null) {
+            checkProxyCertificates(proxyCertificates, saved);
+        }
         if (saved.isEmpty()) {
             return new ClusterLayout(
                     directory,
                     nodes == null ? NODES_DEFAULT : nodes,
                     basePort == null ? BASE_PORT_DEFAULT : basePort,
-                    secure);
+                    secure,
+                    proxyCertificates);
         }
         ClusterLayout layout = saved.get();
         boolean other =
@@ -128,6 +142,21 @@ final class ClusterStart extends LocalCommand {
                     ExitCode.CONFLICT);
         }
         return layout;
+    }
+
+    private void checkProxyCertificates(Path certificates, Optional<ClusterLayout> saved) throws IOException {
+        if (!secure || !Files.isDirectory(certificates)) {
+            throw new IllegalArgumentException(
+                    "--proxy-certificates: " + certificates + " (expected: an existing directory, and --secure)");
+        }
+        if (saved.isPresent()
+                && !Files.readString(saved.get().node(1).config()).contains(LocalSecurity.proxySetting(certificates))) {
+            throw new LocalFailure(
+                    "OTHER_PLAN",
+                    "the cluster in " + saved.get().directory() + " was created without these proxy certificates",
+                    "Set tls.proxy-certificates in each node's store.yaml, and start it without this option.",
+                    ExitCode.CONFLICT);
+        }
     }
 
     private void printNextSteps(ClusterLayout layout, String contextName) throws IOException {

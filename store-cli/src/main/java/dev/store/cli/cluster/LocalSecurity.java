@@ -75,6 +75,12 @@ final class LocalSecurity {
                 + "-key.pem\n  authorities: ../certificates/ca.pem\n";
     }
 
+    /** Returns the line of the TLS settings that names the directory of proxy certificates. */
+    static String proxySetting(Path proxyCertificates) {
+        return "  proxy-certificates: '"
+                + proxyCertificates.toAbsolutePath().normalize().toString().replace("'", "''") + "'\n";
+    }
+
     /** Returns the credentials with which the {@code store cluster} commands connect. */
     Credentials credentials() {
         return new Credentials(TlsFiles.read(caCertificate(), null, null), null, savedToken());
