@@ -37,10 +37,10 @@ class GatewayCommandsIT {
     }
 
     @Test
-    void aGatewayHasDryRunsHistoryDiffsAndRollbacks() throws IOException {
+    void aGatewayHasDryRunsHistoryDiffsRollbacksAndCanaryReleases() throws IOException {
         try (SecuredMesh mesh = new SecuredMesh("gateway-versions")) {
             mesh.publish("store.gateway", "edge", gateway("response: {status: 201}", port));
-            EnvoyProcess envoy = mesh.envoy(USER, "--gateway edge");
+            EnvoyProcess envoy = mesh.envoy(USER, "--gateway edge --label track=early");
             envoy.await("version 1", () -> status() == 201);
             String second = gateway("response: {status: 202}", port);
 
@@ -56,6 +56,10 @@ class GatewayCommandsIT {
             assertThat(mesh.store(0, "gateway rollback edge --wait 2m")).contains("version 3", ACCEPTED);
             envoy.await("version 3", () -> status() == 201);
             assertThat(mesh.store(0, "traffic explain --gateway edge /")).contains("responds: status 201");
+            mesh.store(0, "config gray start store.gateway/edge \"" + second + "\" --for-label track=early");
+            envoy.await("the canary version", () -> status() == 202);
+            mesh.store(0, "config gray abort store.gateway/edge");
+            envoy.await("the stable version", () -> status() == 201);
             assertThat(mesh.store(0, "gateway delete edge --wait 2m")).contains(ACCEPTED);
             envoy.await("a closed port", () -> status() == 0);
         }

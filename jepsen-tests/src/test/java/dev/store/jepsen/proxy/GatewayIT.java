@@ -334,6 +334,7 @@ class GatewayIT {
                 - name: shop.test
                   routes:
                   - {match: {path: /fixed}, response: {body: ok}}
+                  - {match: {path: /off}, cors: {}, target: {service: web}}
                   - {match: {path: /any}, cors: {origins: "*"}, target: {service: web}}
                   - {match: {methods: [GET]}, target: {service: web}}
                 """);
@@ -355,6 +356,7 @@ class GatewayIT {
                     .doesNotContainKey(ALLOWED_ORIGIN);
         }
         assertThat(gateway.get("/", "origin", origin).headers()).containsKeys(ALLOWED_ORIGIN, "www-authenticate");
+        assertThat(preflight("/off", origin).headers()).doesNotContainKey(ALLOWED_ORIGIN);
         assertThat(preflight("/any", other).header(ALLOWED_ORIGIN)).isEqualTo(other);
     }
 

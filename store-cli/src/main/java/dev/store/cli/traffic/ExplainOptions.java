@@ -68,7 +68,7 @@ final class ExplainOptions {
             paramLabel = "NAME",
             order = 9,
             description =
-                    "Name in the certificate of the calling service or gateway, for authorization. Default: no certificate.")
+                    "Name in the certificate of the calling service or gateway, for authorization. Default: no certificate, or the gateway's identity.")
     String from = "";
 
     ConfigInstance caller() {
@@ -90,6 +90,7 @@ final class ExplainOptions {
                 .setMethod(method)
                 .setHost(host)
                 .setZone(zone)
+                .setFrom(from)
                 .setCaller(caller())
                 .putAllHeaders(headers)
                 .setContent(

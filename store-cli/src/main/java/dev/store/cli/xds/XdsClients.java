@@ -94,6 +94,7 @@ final class XdsClients extends CallCommand {
 
     private static void sidecar(Json json, XdsClient client) {
         json.field("metrics", client.getMetrics())
+                .field("gateway", client.getGateway())
                 .field("serves", client.getServes())
                 .array("inbound");
         client.getInboundList().forEach(json::element);

@@ -5,9 +5,11 @@ import dev.store.api.traffic.RouteMatching;
 import dev.store.api.v1.GatewayExplainResponse;
 import dev.store.api.v1.GatewayListener;
 import dev.store.api.v1.GatewaySpec;
+import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficStep;
+import dev.store.api.v1.TrafficTarget;
 import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.gateway.GatewayCertificates;
 import dev.store.server.core.gateway.Listeners;
@@ -103,6 +105,7 @@ final class GatewayExplainer {
                 .setPath(DOT_PARAMETERS.matcher(path).replaceAll("$1")
                         + request.getPath().substring(path.length()))
                 .setService(spec.getHosts(0).getNames(0).replace(HostPatterns.ANY, "any"))
+                .setFrom(request.getFrom().isEmpty() ? GatewayCertificates.identity(spec) : request.getFrom())
                 .clearHeaders();
         request.getHeadersMap().forEach((name, value) -> seen.putHeaders(name.toLowerCase(Locale.ROOT), value));
         if (spec.getTrustedHops() == 0 || !seen.containsHeaders("x-forwarded-proto")) {
@@ -206,11 +209,18 @@ final class GatewayExplainer {
         }
         Destinations destinations =
                 targets.destinations(route, resolved, call.request().getZone());
-        flat.action().getTargetsList().forEach(target -> response.addDestinations(destinations.of(target, notes)));
+        ExplainedCall forwarded = call.forwardedBy(flat);
+        for (TrafficTarget target : flat.action().getTargetsList()) {
+            TrafficDestination.Builder destination = destinations.of(target, notes).toBuilder();
+            destinations
+                    .authorize(target, targets.policy(route, target.getService()), forwarded, notes)
+                    .ifPresent(destination::setAuthorization);
+            response.addDestinations(destination);
+        }
         long idleOfTarget =
                 route.route().hasIdleTimeoutMs() ? 0 : flat.action().getRules().getIdleTimeoutMs();
         response.setTargetNamespace(route.namespace(targets.namespace()))
-                .setForwardedPath(flat.change().apply(RequestPaths.normalize(path(call))))
+                .setForwardedPath(forwarded.path())
                 .setRules(flat.action().getRules())
                 .setMaxRequestSize(route.maxRequestSize())
                 .setIdleTimeoutMs(idleOfTarget > 0 ? idleOfTarget : route.idleTimeoutMs());

@@ -108,6 +108,7 @@ final class GatewayService {
                 .setPath(request.getPath())
                 .putAllHeaders(request.getHeadersMap())
                 .setZone(request.getZone())
+                .setFrom(request.getFrom())
                 .setPolicy(request.getContent())
                 .build();
         ExplainRequests.check(call);

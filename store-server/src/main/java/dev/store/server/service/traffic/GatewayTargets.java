@@ -1,6 +1,7 @@
 package dev.store.server.service.traffic;
 
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
@@ -10,6 +11,7 @@ import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The targets of a gateway's routes, as the caller of an explain request may see them.
@@ -26,11 +28,15 @@ record GatewayTargets(
 
     /** Merges a route with the policies of those targets that the caller may read. */
     ResolvedPolicy resolve(EffectiveRoute route) {
-        return route.resolve(service -> {
-            TrafficVersion version =
-                    isReadable(route, service) ? policies.policyFor(proxy, route.namespace(namespace), service) : null;
-            return version == null ? null : version.getPolicy();
-        });
+        return route.resolve(service -> policy(route, service));
+    }
+
+    /** The policy of a service in a route's namespace; null if it has none, or if the caller may not read it. */
+    @Nullable
+    TrafficPolicy policy(EffectiveRoute route, String service) {
+        TrafficVersion version =
+                isReadable(route, service) ? policies.policyFor(proxy, route.namespace(namespace), service) : null;
+        return version == null ? null : version.getPolicy();
     }
 
     Destinations destinations(EffectiveRoute route, ResolvedPolicy resolved, String zone) {

@@ -281,5 +281,14 @@ class GatewayPublicationTest {
                 .setPath("/pay");
 
         assertThat(gateway.explain(request.build()).getIdleTimeoutMs()).isEqualTo(7_000);
+        assertThat(List.of(
+                        request,
+                        request.clone().setPath("/other"),
+                        request.clone().setFrom("stranger")))
+                .map(each -> gateway.explain(each.build())
+                        .getDestinations(0)
+                        .getAuthorization()
+                        .getAllowed())
+                .containsExactly(true, false, false);
     }
 }
