@@ -44,22 +44,27 @@ public final class StoreCommand {
     /** Runs the command and waits for it to exit. */
     public Result run(String... arguments) {
         File output = newOutput();
-        return awaitResult(start(output, arguments), "store " + List.of(arguments), output);
+        return awaitResult(start(output, arguments), "store " + List.of(arguments), output, LIMIT);
     }
 
     /** Runs a shell command line, in which {@code bin/store} stands for the command under test. */
     public Result shell(String line) {
-        File output = newOutput();
-        String typed = line.replace("bin/store", distribution.command().toString());
-        return awaitResult(spawn(output, List.of("/bin/bash", "-c", typed)), line, output);
+        return shell(line, LIMIT);
     }
 
-    private static Result awaitResult(Process process, String what, File output) {
+    /** Runs a script that may take longer than a single command. */
+    public Result shell(String line, Duration limit) {
+        File output = newOutput();
+        String typed = line.replace("bin/store", distribution.command().toString());
+        return awaitResult(spawn(output, List.of("/bin/bash", "-c", typed)), line, output, limit);
+    }
+
+    private static Result awaitResult(Process process, String what, File output, Duration limit) {
         try {
-            if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
                 throw new HarnessException(
-                        what + " did not exit within " + LIMIT + ": " + Files.readString(output.toPath()));
+                        what + " did not exit within " + limit + ": " + Files.readString(output.toPath()));
             }
             return new Result(process.exitValue(), Files.readString(output.toPath()));
         } catch (IOException e) {

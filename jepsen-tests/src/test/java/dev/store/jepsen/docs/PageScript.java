@@ -3,6 +3,7 @@ package dev.store.jepsen.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.jepsen.cluster.StoreCommand;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -14,6 +15,7 @@ final class PageScript {
     /** Commands that the test runs itself, once for all pages. */
     private static final Pattern SHARED = Pattern.compile("(bin/)?store (cluster start|cluster destroy|demo)\\b.*");
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String MARK = "@@ ";
     private static final String ENDED = " ended with ";
     private static final String END_OTHERS =
@@ -22,10 +24,19 @@ final class PageScript {
     private final List<TypedCommand> commands;
 
     PageScript(List<Snippet> snippets) {
+        this(snippets, false);
+    }
+
+    private PageScript(List<Snippet> snippets, boolean ownCluster) {
         this.commands = snippets.stream()
                 .flatMap(snippet -> TypedCommand.of(snippet).stream())
-                .filter(command -> !SHARED.matcher(command.text()).matches())
+                .filter(command -> ownCluster || !SHARED.matcher(command.text()).matches())
                 .toList();
+    }
+
+    /** A script that also runs the page's commands that start and destroy a cluster. */
+    static PageScript withOwnCluster(List<Snippet> snippets) {
+        return new PageScript(snippets, true);
     }
 
     /** Runs all commands, and compares each exit code and output with the page. */
@@ -34,7 +45,7 @@ final class PageScript {
         for (int i = 0; i < commands.size(); i++) {
             script.append(typed(i, commands.get(i)));
         }
-        String output = store.shell(script + END_OTHERS).output();
+        String output = store.shell(script + END_OTHERS, TIMEOUT).output();
         for (int i = 0; i < commands.size(); i++) {
             check(i, commands.get(i), output);
         }

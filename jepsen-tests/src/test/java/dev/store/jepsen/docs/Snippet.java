@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -74,11 +75,14 @@ record Snippet(
 
     /** Returns this block with its ports changed for a local cluster whose base port is not 7400. */
     Snippet at(int basePort) {
-        List<String> moved = lines.stream()
-                .map(text -> text.replace("127.0.0.1:7400", "127.0.0.1:" + basePort))
-                .map(text -> text.replace("-p 7403", "-p " + (basePort + 3)))
-                .toList();
-        return new Snippet(page, line, language, notRun, needs, moved);
+        return withLines(text ->
+                text.replace("127.0.0.1:7400", "127.0.0.1:" + basePort).replace("-p 7403", "-p " + (basePort + 3)));
+    }
+
+    /** Returns this block with each line changed. */
+    Snippet withLines(UnaryOperator<String> change) {
+        return new Snippet(
+                page, line, language, notRun, needs, lines.stream().map(change).toList());
     }
 
     /** Returns the text without white space. */

@@ -37,8 +37,7 @@ record TypedCommand(String at, String text, List<String> shown) {
                 continue;
             }
             StringBuilder text = new StringBuilder(session ? line.substring(PROMPT.length()) : line);
-            Matcher document = HERE_DOCUMENT.matcher(line);
-            String end = document.find() ? document.group(1) : "";
+            String end = closingLine(line);
             while (!end.isEmpty() && !line.equals(end)) {
                 line = snippet.lines().get(++i);
                 text.append('\n').append(line);
@@ -50,6 +49,15 @@ record TypedCommand(String at, String text, List<String> shown) {
             commands.add(new TypedCommand(snippet.toString(), text.toString(), new ArrayList<>()));
         }
         return commands;
+    }
+
+    /** The last line of the here document, function or loop that a line opens; empty if it opens none. */
+    private static String closingLine(String line) {
+        Matcher document = HERE_DOCUMENT.matcher(line);
+        if (document.find()) {
+            return document.group(1);
+        }
+        return line.endsWith("() {") ? "}" : line.endsWith("; do") ? "done" : "";
     }
 
     boolean isInAnotherTerminal() {
