@@ -192,6 +192,19 @@ class LocalClusterTest {
     }
 
     @Test
+    void proxyCertificatesAreRefusedWhereTheyWouldHaveNoEffect() throws IOException {
+        String option = "--proxy-certificates=" + directory;
+
+        assertThat(cluster(script("exit 1"), "start", option).err()).contains("and --secure");
+        assertThat(cluster(script("exit 1"), "start", "--secure", option + "/missing")
+                        .err())
+                .contains("an existing directory");
+        new ClusterLayout(directory, 1, 17_400, true, null).write();
+        assertThat(cluster(script("exit 1"), "start", "--secure", option).err())
+                .contains("created without these proxy certificates");
+    }
+
+    @Test
     void aTruncatedPidFileIsIgnored() throws IOException {
         ClusterLayout layout = new ClusterLayout(directory, 1, 17_400);
         layout.write();
