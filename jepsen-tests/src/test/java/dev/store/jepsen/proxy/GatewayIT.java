@@ -300,6 +300,8 @@ class GatewayIT {
             exchange.getResponseBody().write(login.keySet().getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
+        // With the default single thread, one unfinished handshake blocks all other connections.
+        keys.setExecutor(task -> new Thread(task, "keys").start());
         keys.start();
         try {
             String pem = Files.readString(mesh.cluster().certificates().resolve("ca.pem"));
