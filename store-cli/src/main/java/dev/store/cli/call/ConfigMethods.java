@@ -2,6 +2,8 @@ package dev.store.cli.call;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.store.api.v1.ConfigBrowseRequest;
+import dev.store.api.v1.ConfigBrowseResponse;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
@@ -32,6 +34,8 @@ import dev.store.api.v1.ConfigSetRetentionResponse;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigSetSchemaResponse;
 import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigValidateRequest;
+import dev.store.api.v1.ConfigValidateResponse;
 
 /** The gRPC method descriptors of the Config service. {@link Methods} explains why they are not generated. */
 public final class ConfigMethods {
@@ -43,6 +47,14 @@ public final class ConfigMethods {
 
     public static Method<ConfigGetRequest, ConfigGetResponse> get() {
         return read("Get", ConfigGetResponse.parser());
+    }
+
+    public static Method<ConfigBrowseRequest, ConfigBrowseResponse> browse() {
+        return read("Browse", ConfigBrowseResponse.parser());
+    }
+
+    public static Method<ConfigValidateRequest, ConfigValidateResponse> validate() {
+        return read("Validate", ConfigValidateResponse.parser());
     }
 
     public static Method<ConfigListRequest, ConfigListResponse> list() {

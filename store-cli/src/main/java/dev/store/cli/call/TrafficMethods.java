@@ -1,22 +1,16 @@
 package dev.store.cli.call;
 
-import dev.store.api.v1.GatewayExplainRequest;
-import dev.store.api.v1.GatewayExplainResponse;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGetRequest;
 import dev.store.api.v1.TrafficGetResponse;
 
-/** The gRPC method descriptors of the Traffic and Gateway services. {@code store traffic} also uses {@link ConfigMethods}. */
+/** The gRPC method descriptors of the Traffic service. {@code store traffic} also uses {@link ConfigMethods}. */
 public final class TrafficMethods {
     private TrafficMethods() {}
 
     public static Method<TrafficGetRequest, TrafficGetResponse> get() {
         return new Method<>("/store.v1.Traffic/Get", TrafficGetResponse.parser(), Method.Effect.READ);
-    }
-
-    public static Method<GatewayExplainRequest, GatewayExplainResponse> explainGateway() {
-        return new Method<>("/store.v1.Gateway/Explain", GatewayExplainResponse.parser(), Method.Effect.READ);
     }
 
     public static Method<TrafficExplainRequest, TrafficExplainResponse> explain() {

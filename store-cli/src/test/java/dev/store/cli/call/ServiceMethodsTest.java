@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.GatewayGrpc;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.XdsGrpc;
@@ -26,6 +27,7 @@ class ServiceMethodsTest {
         return Stream.of(
                 arguments(AccessMethods.class, AccessGrpc.getServiceDescriptor()),
                 arguments(ConfigMethods.class, ConfigGrpc.getServiceDescriptor()),
+                arguments(GatewayMethods.class, GatewayGrpc.getServiceDescriptor()),
                 arguments(QuotaMethods.class, QuotasGrpc.getServiceDescriptor()),
                 arguments(TrafficMethods.class, TrafficGrpc.getServiceDescriptor()),
                 arguments(XdsMethods.class, XdsGrpc.getServiceDescriptor()));
