@@ -6,6 +6,7 @@ import dev.store.jepsen.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,6 +63,28 @@ class GatewayCommandsIT {
             envoy.await("the stable version", () -> status() == 201);
             assertThat(mesh.store(0, "gateway delete edge --wait 2m")).contains(ACCEPTED);
             envoy.await("a closed port", () -> status() == 0);
+        }
+    }
+
+    @Test
+    void badInputOfAnotherTeamIsRefusedAndDoesNotAffectARunningGateway() throws IOException {
+        try (SecuredMesh mesh = new SecuredMesh("gateway-neighbours")) {
+            String fixed = "response: {status: 201}";
+            mesh.publish("store.gateway", "edge", gateway(fixed, port));
+            mesh.envoy(USER, "--gateway edge").await("version 1", () -> status() == 201);
+            int free = Ports.free();
+            Map<String, String> mistakesByPath = Map.of(
+                    "listeners[0]", gateway(fixed, port),
+                    "routes[0].jwt", gateway(fixed + ", jwt: absent", free),
+                    "routes[0].target", gateway("target: {service: absent}", free),
+                    "certificate",
+                            gateway(fixed, free).replace("port:", "protocol: https, port:") + "certificate: absent");
+
+            for (var mistake : mistakesByPath.entrySet()) {
+                String yaml = mistake.getValue().replace("gateway: edge", "gateway: other");
+                assertThat(apply(mesh, 5, "gateway apply", yaml)).contains(mistake.getKey());
+                assertThat(status()).isEqualTo(201);
+            }
         }
     }
 
