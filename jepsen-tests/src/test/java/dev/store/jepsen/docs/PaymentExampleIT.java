@@ -55,7 +55,7 @@ class PaymentExampleIT {
                                 .toString(),
                         "no_proxy",
                         "*",
-                        "STORE_CONFIG",
+                        "STORE_CONTEXTS_FILE",
                         directory + "/contexts.yaml",
                         // The nodes run too briefly to gain from the optimizing compiler.
                         "STORE_SERVER_JVM_OPTS",
