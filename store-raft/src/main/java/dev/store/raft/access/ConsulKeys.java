@@ -24,6 +24,14 @@ public final class ConsulKeys {
     private ConsulKeys() {}
 
     /**
+     * The names that a caller must be able to read to see a key in a listing or an event. Every team that uses sessions
+     * has a grant on the keys of all sessions, so that grant alone does not list them.
+     */
+    public static NameRange neededToList(ByteString key) {
+        return key.startsWith(SESSIONS) ? NameRange.ALL : NameRange.of(key);
+    }
+
+    /**
      * Returns the names whose permissions apply to a range: the key itself if the range holds only that key's companion
      * keys.
      */

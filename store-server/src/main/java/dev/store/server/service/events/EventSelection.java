@@ -6,6 +6,7 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.EventFilter;
 import dev.store.api.v1.EventKind;
+import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
@@ -93,7 +94,7 @@ final class EventSelection {
     private static NameRange names(ChangeEvent event) {
         String name = event.getName();
         return switch (event.getKind()) {
-            case EVENT_KIND_KEY -> NameRange.of(event.getKey().getKey());
+            case EVENT_KIND_KEY -> ConsulKeys.neededToList(event.getKey().getKey());
             case EVENT_KIND_TRAFFIC -> NameRange.of(PolicyParser.GROUP + "/" + name);
             case EVENT_KIND_CONFIG ->
                 name.indexOf('/') == name.length() - 1

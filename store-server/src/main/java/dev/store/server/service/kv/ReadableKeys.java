@@ -44,12 +44,9 @@ final class ReadableKeys {
         return new Cursor(scoped(prefix), scoped(start));
     }
 
-    /**
-     * Applies the two exceptions of the Consul adapter's keys. A companion key has the permissions of another key. Every
-     * team that uses sessions has a grant on the keys of all sessions, so that grant alone does not list them.
-     */
+    /** A granted range is not enough for the Consul adapter's session keys and companion keys. */
     private boolean isVisible(ByteString key) {
-        NameRange names = key.startsWith(ConsulKeys.SESSIONS) ? NameRange.ALL : NameRange.of(key);
+        NameRange names = ConsulKeys.neededToList(key);
         return permissions.allows(RequiredPermission.read(AccessKind.ACCESS_KIND_KEYS, namespace, names));
     }
 
