@@ -33,6 +33,7 @@ class CallerRulesTest {
         assertThat(filesWith(GENERATED_SERVICE))
                 .containsExactlyInAnyOrder(
                         "ClientList.java",
+                        "ClusterStatusReport.java",
                         "ForwardingService.java",
                         "MemberService.java",
                         "PeerCallbackService.java",

@@ -90,6 +90,11 @@ class RolloutTest {
                 .build();
     }
 
+    /** A client that connects afterwards gets the policy in its first response, and not in a second one. */
+    private static void publishOnAllMembers(String service, String policy) {
+        settled(publish(service, policy));
+    }
+
     private static XdsRolloutResponse status(XdsRolloutRequest change) {
         return XdsGrpc.newBlockingStub(CLUSTER.get().node(0).channel()).rollout(change);
     }
@@ -116,7 +121,7 @@ class RolloutTest {
 
     @Test
     void aChangeThatLeavesTheResourcesAsTheyAreNeedsNoAcknowledgement() throws Exception {
-        publish("shop", "timeout: 1s");
+        publishOnAllMembers("shop", "timeout: 1s");
         connect("gRPC test", "shop");
 
         assertThat(settled(publish("shop", "timeout: 1000ms")).getAccepted()).isEqualTo(1);
@@ -125,7 +130,7 @@ class RolloutTest {
 
     @Test
     void anAcknowledgedFallbackIsARejectionOfThatPolicyOnly() throws Exception {
-        publish("shop", "timeout: 1s");
+        publishOnAllMembers("shop", "timeout: 1s");
         var proxy = connect("envoy", "outbound");
 
         XdsRolloutRequest bad = publish("shop", "timeout: 2s");
@@ -151,7 +156,7 @@ class RolloutTest {
 
     @Test
     void aRejectionOfRoutesThatIncludeTheChangedPolicyCounts() throws Exception {
-        publish("web", "routes: [{target: {service: shop}}]");
+        publishOnAllMembers("web", "routes: [{target: {service: shop}}]");
         var client = connect("gRPC test", "web");
 
         XdsRolloutRequest change = publish("shop", "timeout: 2s");

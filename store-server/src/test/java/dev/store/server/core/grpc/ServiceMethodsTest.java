@@ -112,7 +112,7 @@ class ServiceMethodsTest {
     @Test
     void aServiceWithoutOneOfItsMethodsIsRefused() {
         assertThatThrownBy(() -> new ServiceMethods(KVGrpc.getServiceDescriptor(), Caller.STORE).bound())
-                .hasMessageContaining("methods of store.v1.KV: 0 (expected: 7)");
+                .hasMessageContaining("methods of store.v1.KV: 0 (expected: 10)");
     }
 
     private ServerServiceDefinition service() {
