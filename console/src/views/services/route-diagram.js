@@ -41,7 +41,7 @@ export function routeDiagram(routes, context) {
         ({ matches }) => !matches.length || matches.some((match) => ["", "/*"].includes(conditions(match).join())),
     );
     const rows = routes.map((route, index) => {
-        // An unpublished split is discarded if somebody replaces the route or its targets.
+        // An unpublished split is discarded if another user replaces the route or its targets.
         const identity = JSON.stringify([context.parent, route.name, route.targets.map(targetName)]);
         return html`<li>
             ${keyed(identity, html`<store-route .row=${{ route, index, context, palette }}></store-route>`)}

@@ -13,9 +13,9 @@ import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.VersionedResource;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
-import dev.store.server.compat.xds.sidecar.PolicyIsolation;
 import dev.store.server.compat.xds.sidecar.ProxyResources;
 import dev.store.server.compat.xds.sidecar.Rejection;
+import dev.store.server.compat.xds.sidecar.RouteTableAcks;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.gateway.GatewayCertificates;
@@ -68,15 +68,9 @@ public final class GatewayResources implements ProxyResources {
     private final Set<List<String>> requirements = new HashSet<>();
 
     private GatewaySpec spec = GatewaySpec.getDefaultInstance();
-    private PolicyIsolation isolation = new PolicyIsolation();
+    private final RouteTableAcks acks = new RouteTableAcks();
     private @Nullable Planned planned;
-    private @Nullable Planned sent;
     private @Nullable VersionedResource selfSigned;
-    private String sentNonce = "";
-    private String acceptedVersion = "";
-    private String rejectedVersion = "";
-    private String reason = "";
-    private long rejectedAtMs;
 
     /** @param source the current version of the gateway; null if there is none that the proxy may read */
     public GatewayResources(
@@ -106,11 +100,8 @@ public final class GatewayResources implements ProxyResources {
             return;
         }
         spec = next;
-        if (!rejectedVersion.isEmpty()) {
-            // The previous version may have been at fault, and not the policies that were blamed.
-            isolation = new PolicyIsolation();
-            rejectedVersion = "";
-        }
+        // The previous version may have been at fault, and not the policies that were blamed.
+        acks.clearRejection();
         Set<String> issuers = new HashSet<>(Set.of(EffectiveRoute.NO_TOKEN));
         spec.getIssuersList().forEach(issuer -> issuers.add(issuer.getName()));
         boolean full = requirements.size() > Limits.GATEWAY_ROUTES;
@@ -210,17 +201,11 @@ public final class GatewayResources implements ProxyResources {
                     spec,
                     nodeInfo,
                     service -> isReadable(service)
-                            ? isolation.choose(service, resources.outline().policy(service, client))
+                            ? acks.choose(service, resources.outline().policy(service, client))
                             : TrafficVersion.getDefaultInstance(),
                     service -> resources.outline().hasGrpcPort(service) && isReadable(service));
             VersionedResource routes = plan.routes(resources);
-            // A table that the proxy has already accepted or rejected is not sent again, so that result is applied
-            // here.
-            boolean tryAnother = routes.version().equals(acceptedVersion)
-                    ? isolation.accepted(plan.policies())
-                    : routes.version().equals(rejectedVersion)
-                            && isolation.rejected(plan.policies(), reason, rejectedAtMs);
-            if (!tryAnother) {
+            if (!acks.replayReply(routes.version(), plan.policies())) {
                 next = new Planned(plan.policies(), plan.clusters(), routes, plan.limits());
             }
         }
@@ -239,35 +224,25 @@ public final class GatewayResources implements ProxyResources {
 
     @Override
     public void restoreRoutes(String name, String version) {
-        acceptedVersion = version;
+        acks.restore(version);
     }
 
     @Override
     public void sentRoutes(String name, String nonce) {
-        sent = planned;
-        sentNonce = nonce;
+        if (planned == null) {
+            acks.sentOutdated();
+        } else {
+            acks.sent(nonce, planned.routes.version(), planned.policies);
+        }
     }
 
     @Override
     public boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
-        Planned table = sent;
-        if (table == null || !nonce.equals(sentNonce)) {
-            return false;
-        }
-        sent = null;
-        if (error == null) {
-            acceptedVersion = table.routes.version();
-            rejectedVersion = "";
-            return isolation.accepted(table.policies);
-        }
-        rejectedVersion = table.routes.version();
-        reason = error;
-        rejectedAtMs = atMs;
-        return isolation.rejected(table.policies, error, atMs);
+        return acks.onAckOrNack(nonce, error, atMs);
     }
 
     @Override
     public Stream<Rejection> rejections() {
-        return isolation.rejections();
+        return acks.rejections();
     }
 }

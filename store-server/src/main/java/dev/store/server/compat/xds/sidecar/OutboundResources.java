@@ -36,15 +36,9 @@ public final class OutboundResources implements ProxyResources {
     private final XdsResourceCache resources;
     private final CanaryCandidate client;
     private final Predicate<ResourceName> isReadable;
-    private final PolicyIsolation isolation = new PolicyIsolation();
+    private final RouteTableAcks acks = new RouteTableAcks();
 
     private @Nullable Planned planned;
-    private @Nullable Planned sent;
-    private String sentNonce = "";
-    private String acceptedVersion = "";
-    private String rejectedVersion = "";
-    private String reason = "";
-    private long rejectedAtMs;
 
     public OutboundResources(
             SidecarScope scope,
@@ -104,15 +98,9 @@ public final class OutboundResources implements ProxyResources {
     private Planned planned() {
         Planned next = planned;
         while (next == null) {
-            OutboundPlan plan = new OutboundPlan(scope, resources.outline(), client, isReadable, isolation::choose);
+            OutboundPlan plan = new OutboundPlan(scope, resources.outline(), client, isReadable, acks::choose);
             VersionedResource routes = plan.routes(resources);
-            // A table that the proxy has already accepted or rejected is not sent again, so that result is applied
-            // here.
-            boolean tryAnother = routes.version().equals(acceptedVersion)
-                    ? isolation.accepted(plan.policies())
-                    : routes.version().equals(rejectedVersion)
-                            && isolation.rejected(plan.policies(), reason, rejectedAtMs);
-            if (!tryAnother) {
+            if (!acks.replayReply(routes.version(), plan.policies())) {
                 Map<String, VersionedResource> filters = new HashMap<>();
                 RateLimitFilters.NAMES.forEach(name -> filters.put(name, plan.filter(name, resources)));
                 next = new Planned(plan.policies(), plan.clusters(), routes, filters);
@@ -124,35 +112,25 @@ public final class OutboundResources implements ProxyResources {
 
     @Override
     public void restoreRoutes(String name, String version) {
-        acceptedVersion = version;
+        acks.restore(version);
     }
 
     @Override
     public void sentRoutes(String name, String nonce) {
-        sent = planned;
-        sentNonce = nonce;
+        if (planned == null) {
+            acks.sentOutdated();
+        } else {
+            acks.sent(nonce, planned.routes.version(), planned.policies);
+        }
     }
 
     @Override
     public boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
-        Planned table = sent;
-        if (table == null || !nonce.equals(sentNonce)) {
-            return false;
-        }
-        sent = null;
-        if (error == null) {
-            acceptedVersion = table.routes.version();
-            rejectedVersion = "";
-            return isolation.accepted(table.policies);
-        }
-        rejectedVersion = table.routes.version();
-        reason = error;
-        rejectedAtMs = atMs;
-        return isolation.rejected(table.policies, error, atMs);
+        return acks.onAckOrNack(nonce, error, atMs);
     }
 
     @Override
     public Stream<Rejection> rejections() {
-        return isolation.rejections();
+        return acks.rejections();
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In place of a policy the proxy gets the first of these that it does not reject: the version that it accepted last,
  * the policy without its regular expressions, no policy, and finally no routes for the service.
  */
-public final class PolicyIsolation {
+final class PolicyIsolation {
     /** Stands for a service that has no routes in the table. */
     static final TrafficVersion OMITTED =
             TrafficVersion.newBuilder().setRevision(Long.MIN_VALUE).build();
@@ -46,7 +46,7 @@ public final class PolicyIsolation {
     private @Nullable Map<ServiceKey, TrafficVersion> accepted;
 
     /** The policy to put into the next table. */
-    public TrafficVersion choose(ServiceKey serviceKey, TrafficVersion current) {
+    TrafficVersion choose(ServiceKey serviceKey, TrafficVersion current) {
         Blame blame = blamed.get(serviceKey);
         if (blame != null && blame.revision != current.getRevision()) {
             blamed.remove(serviceKey);
@@ -97,7 +97,7 @@ public final class PolicyIsolation {
     }
 
     /** Records the policies of an accepted table, and returns whether another table must be tried. */
-    public boolean accepted(Map<ServiceKey, TrafficVersion> table) {
+    boolean accepted(Map<ServiceKey, TrafficVersion> table) {
         accepted = table;
         blamed.keySet().retainAll(table.keySet());
         boolean released = !heldBack.isEmpty();
@@ -106,7 +106,7 @@ public final class PolicyIsolation {
     }
 
     /** Records the policies of a rejected table, and returns whether there is another table to try. */
-    public boolean rejected(Map<ServiceKey, TrafficVersion> table, String reason, long atMs) {
+    boolean rejected(Map<ServiceKey, TrafficVersion> table, String reason, long atMs) {
         Map<ServiceKey, TrafficVersion> before = accepted == null ? Map.of() : accepted;
         List<Map.Entry<ServiceKey, TrafficVersion>> suspects = table.entrySet().stream()
                 .filter(used -> used.getValue().getRevision() != OMITTED.getRevision())
@@ -161,7 +161,7 @@ public final class PolicyIsolation {
     }
 
     /** The policies that are kept out. */
-    public Stream<Rejection> rejections() {
+    Stream<Rejection> rejections() {
         return blamed.values().stream().map(Blame::rejection);
     }
 }
