@@ -151,6 +151,7 @@ final class ConfigImport extends CallCommand {
                         .setAuthor(authorOptions.author(context))
                         .setComment(authorOptions.comment)
                         .setDryRun(dry)
+                        .setAllowUnknownServices(true)
                         .build());
     }
 

@@ -109,7 +109,6 @@ public final class GatewayPublication implements ContentRule {
         });
         for (GatewaySpec spec : specs) {
             PolicyDocument document = GatewayParser.document(spec.getGateway());
-            checkTargets(namespace, spec, document);
             all.stream()
                     .filter(other -> !other.getGateway().equals(spec.getGateway()))
                     .forEach(other -> checkPorts(spec, other, document));
@@ -119,7 +118,10 @@ public final class GatewayPublication implements ContentRule {
     }
 
     /** A target that the gateway already has is not checked again, so a service's outage blocks no other change. */
-    private void checkTargets(String namespace, GatewaySpec spec, PolicyDocument document) {
+    @Override
+    public void checkServices(String namespace, Draft draft) {
+        GatewaySpec spec = read(draft);
+        PolicyDocument document = GatewayParser.document(draft.name());
         Map<Target, String> added = targets(namespace, spec);
         Stream.ofNullable(gateways.gateways(namespace).get(spec.getGateway()))
                 .flatMap(StoredGateway::specs)
@@ -134,6 +136,7 @@ public final class GatewayPublication implements ContentRule {
                                 + " (expected: a service that is registered or has a traffic policy)");
             }
         });
+        document.throwIfInvalid();
     }
 
     /** Envoy binds with SO_REUSEPORT, so two gateways on one machine would silently share the port's connections. */

@@ -46,6 +46,13 @@ public interface ContentRule {
     default void authorize(String namespace, Draft draft, Consumer<RequiredPermission> require) {}
 
     /**
+     * Checks that the services that a content needs exist.
+     *
+     * @throws StoreException with SCHEMA_VIOLATED if one does not
+     */
+    default void checkServices(String namespace, Draft draft) {}
+
+    /**
      * Checks the contents of one publication against each other and against the other entries of the group.
      *
      * @param requireWrite fails unless the caller may write the named entry of the group

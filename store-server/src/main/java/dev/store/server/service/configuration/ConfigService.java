@@ -144,7 +144,8 @@ final class ConfigService implements BindableService {
                 request.getAuthor(),
                 request.getComment(),
                 caller,
-                request.getForce());
+                request.getForce(),
+                request.getAllowUnknownServices());
         Publication release = new Publication(context, order);
         return request.getDryRun()
                 ? new DryRun(context, order, release).run()

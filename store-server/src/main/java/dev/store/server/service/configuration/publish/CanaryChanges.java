@@ -156,7 +156,8 @@ public final class CanaryChanges {
                 request.getAuthor(),
                 request.getComment(),
                 caller,
-                true);
+                true,
+                /* allowUnknownServices= */ false);
         PublishValidator.requireVersion(
                 name,
                 state,

@@ -61,7 +61,13 @@ public final class DraftValidation {
                     .build();
             String method = ConfigGrpc.getValidateMethod().getFullMethodName();
             context.validator()
-                    .checkTogether(caller, method, Map.of(name, version), RecordCommand.by(caller), revision);
+                    .checkTogether(
+                            caller,
+                            method,
+                            Map.of(name, version),
+                            RecordCommand.by(caller),
+                            revision,
+                            /* allowUnknownServices= */ false);
             return difference.stream()
                     .map(message -> ConfigProblem.newBuilder()
                             .setMessage(message)

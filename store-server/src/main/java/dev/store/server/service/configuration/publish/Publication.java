@@ -49,6 +49,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
      * @param comment the publisher's comment
      * @param by the caller, which also gives the namespace
      * @param force whether to create a version even if nothing changes
+     * @param allowUnknownServices whether a gateway may name services that do not exist
      */
     public record Request(
             List<Item> drafts,
@@ -57,7 +58,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
             String author,
             String comment,
             Caller by,
-            boolean force) {}
+            boolean force,
+            boolean allowUnknownServices) {}
 
     /** One entry to publish. */
     public record Item(EntryName name, ConfigDraft draft) {}
@@ -141,7 +143,9 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                     case CONFIG_CAUSE_ROLLBACK -> ConfigGrpc.getRollbackMethod();
                     default -> ConfigGrpc.getPublishMethod();
                 };
-        context.validator().checkTogether(order.by, method.getFullMethodName(), versions, command, revision);
+        context.validator()
+                .checkTogether(
+                        order.by, method.getFullMethodName(), versions, command, revision, order.allowUnknownServices);
     }
 
     private void put(RecordCommand command, EntryName name, @Nullable EntryState state, ConfigEntry next, long young) {

@@ -149,7 +149,12 @@ public final class PublishValidator {
      * @param revision the views show at least this revision
      */
     void checkTogether(
-            Caller caller, String method, Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
+            Caller caller,
+            String method,
+            Map<EntryName, ConfigEntry> versions,
+            RecordCommand command,
+            long revision,
+            boolean allowUnknownServices) {
         rules.forEach((group, rule) -> {
             List<ContentRule.Draft> drafts = new ArrayList<>();
             versions.forEach((name, next) -> {
@@ -159,6 +164,9 @@ public final class PublishValidator {
             });
             drafts.forEach(draft ->
                     rule.authorize(caller.namespace(), draft, needed -> authorizer.require(caller, method, needed)));
+            if (!allowUnknownServices) {
+                drafts.forEach(draft -> rule.checkServices(caller.namespace(), draft));
+            }
             Consumer<String> requireWrite = other -> authorizer.require(
                     caller,
                     method,

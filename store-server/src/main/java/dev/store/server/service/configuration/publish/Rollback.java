@@ -69,7 +69,8 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
                 request.getAuthor(),
                 request.getComment(),
                 caller,
-                false);
+                false,
+                /* allowUnknownServices= */ false);
     }
 
     @Override
