@@ -23,6 +23,7 @@
     <module>store-raft</module>
     <module>store-server</module>
     <module>store-cli</module>
+    <module>store-kubernetes</module>
     <module>store-dist</module>
     <module>store-testing</module>
     <module>jepsen-tests</module>
@@ -66,6 +67,7 @@
     <jackson.version>2.23.0</jackson.version>
     <!-- The last release series that works with Jackson 2. -->
     <json-schema.version>2.0.8</json-schema.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <re2j.version>1.8</re2j.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <diff.version>4.12</diff.version>

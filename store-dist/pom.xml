@@ -34,6 +34,11 @@
       <artifactId>store-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-kubernetes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

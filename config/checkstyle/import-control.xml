@@ -4,8 +4,8 @@
 <!--
   THINK HARD ABOUT THE LAYERING OF THE PROJECT BEFORE CHANGING THIS FILE.
 
-  store-api <- store-raft <- store-server; store-cli, jepsen-tests and the starter for Spring see store-api only; bench sees store-api and
-  store-raft. A lower layer calls a higher one only through a listener that was registered at start.
+  store-api <- store-raft <- store-server; store-cli, store-kubernetes, jepsen-tests and the starter for Spring see store-api only;
+  bench sees store-api and store-raft. A lower layer calls a higher one only through a listener that was registered at start.
 -->
 <import-control pkg="dev.store" strategyOnMismatch="allowed">
   <disallow pkg="dev.store"/>
@@ -102,6 +102,12 @@
     <!-- Only tests may use Netty, to start a server like a real member. -->
     <allow class="io.grpc.netty.NettyServerBuilder"/>
     <disallow pkg="io.grpc.netty"/>
+  </subpackage>
+
+  <subpackage name="kubernetes" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.kubernetes"/>
+    <allow pkg="dev.store.api"/>
+    <disallow pkg="dev.store"/>
   </subpackage>
 
   <subpackage name="spring" strategyOnMismatch="allowed">

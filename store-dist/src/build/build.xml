@@ -25,6 +25,9 @@
       <fileset dir="${checkout}/store-cli/target/dist" includes="lib*/*.jar"/>
       <globmapper from="lib*" to="cli*"/>
     </copy>
+    <copy todir="${layout}/lib/kubernetes">
+      <fileset dir="${checkout}/store-kubernetes/target/dist/lib" includes="*.jar"/>
+    </copy>
     <chmod dir="${layout}/bin" includes="*" perm="755"/>
 
     <!-- The launcher uses a class archive only with the build that it was made from. -->
