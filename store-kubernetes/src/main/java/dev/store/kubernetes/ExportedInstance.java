@@ -1,0 +1,123 @@
+package dev.store.kubernetes;
+
+import com.google.common.base.Splitter;
+import com.google.common.net.InetAddresses;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.Port;
+import dev.store.api.v1.ResolveResponse;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Store instance in the terms of Kubernetes and Istio.
+ *
+ * @param address a canonical IP address, or a host name in lower case
+ * @param ports the ports, sorted by their Kubernetes names
+ * @param serving whether Store's own clients treat the instance as healthy
+ */
+record ExportedInstance(Instance instance, String address, List<Port> ports, boolean serving) {
+    private static final int MAX_PORTS = 100;
+
+    /**
+     * Selects the instances to export. The API server rejects a whole slice for one bad address, so those are left out.
+     * Instances that came from this cluster are left out too, which prevents loops.
+     */
+    static List<ExportedInstance> select(
+            ResolveResponse service, Ownership ownership, boolean allowHostNames, Problems problems) {
+        List<ExportedInstance> selected = new ArrayList<>();
+        for (InstanceState state : service.getInstancesList()) {
+            Instance instance = state.getInstance();
+            if (ownership.owns(instance)) {
+                continue;
+            }
+            String name = "the instance " + instance.getNode() + "/" + instance.getId();
+            String address = usableAddress(instance.getAddress(), allowHostNames);
+            if (address == null) {
+                problems.add(
+                        "InstanceSkipped",
+                        name + " has the address " + instance.getAddress() + " (expected: a routable IP address"
+                                + (allowHostNames ? " or a host name)" : ")"));
+            } else if (instance.getPortsCount() == 0) {
+                problems.add("InstanceSkipped", name + " has no port");
+            } else {
+                boolean starting = state.getChecksList().stream().anyMatch(CheckState::getNeverWell);
+                boolean serving = state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL
+                        || (service.getProtected() && !starting);
+                selected.add(new ExportedInstance(instance, address, renamedPorts(instance, problems), serving));
+            }
+        }
+        return selected;
+    }
+
+    /**
+     * The ports that callers connect to: one for each port name. A port keeps its published number when instances with
+     * other numbers come and go.
+     */
+    static List<Port> servicePorts(
+            List<ExportedInstance> instances,
+            Map<String, Integer> published,
+            Function<Port, String> uniqueKey,
+            Problems problems) {
+        Map<String, Port> byName = new TreeMap<>(Comparator.comparing((String name) -> !published.containsKey(name))
+                .thenComparing(Comparator.naturalOrder()));
+        instances.forEach(instance -> instance.ports().forEach(port -> byName.putIfAbsent(port.getName(), port)));
+        Map<String, Port> unique = new HashMap<>();
+        for (Port first : byName.values()) {
+            Port port = first.toBuilder()
+                    .setNumber(published.getOrDefault(first.getName(), first.getNumber()))
+                    .build();
+            if (unique.size() == MAX_PORTS) {
+                problems.add("TooManyPorts", "only " + MAX_PORTS + " ports are synced");
+            } else if (unique.putIfAbsent(uniqueKey.apply(port), port) != null) {
+                problems.add("PortSkipped", "the port " + port.getName() + " has the same number as another port");
+            }
+        }
+        return unique.values().stream()
+                .sorted(Comparator.comparing(Port::getName))
+                .toList();
+    }
+
+    boolean ready() {
+        return serving && !instance.getDraining();
+    }
+
+    private static @Nullable String usableAddress(String address, boolean allowHostNames) {
+        if (address.contains("%")) {
+            return null; // An IPv6 scope has no meaning on another host.
+        }
+        if (InetAddresses.isInetAddress(address)) {
+            InetAddress ip = InetAddresses.forString(address);
+            boolean special = ip.isLoopbackAddress()
+                    || ip.isAnyLocalAddress()
+                    || ip.isLinkLocalAddress()
+                    || ip.isMulticastAddress();
+            return special ? null : InetAddresses.toAddrString(ip);
+        }
+        String host = address.toLowerCase(Locale.ROOT);
+        boolean valid = Splitter.on('.').splitToList(host).stream().allMatch(Names::isDnsLabel)
+                && !host.matches("localhost|[0-9.]+");
+        return allowHostNames && valid ? host : null;
+    }
+
+    private static List<Port> renamedPorts(Instance instance, Problems problems) {
+        Map<String, Port> byName = new TreeMap<>();
+        for (Port port : instance.getPortsList()) {
+            String name = port.getName().isEmpty() ? "default" : Names.dnsLabel(port.getName());
+            if (byName.putIfAbsent(name, port.toBuilder().setName(name).build()) != null) {
+                problems.add("PortSkipped", "the port " + port.getName() + " and another port both map to " + name);
+            }
+        }
+        return List.copyOf(byName.values());
+    }
+}

@@ -1,0 +1,46 @@
+package dev.store.kubernetes;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+
+/** The Kubernetes labels and annotations that the sync reads and writes. A missing one reads as the empty string. */
+final class Labels {
+    static final String PREFIX = "store.dev/";
+
+    // The opt-in label, and its values.
+    static final String SYNC = PREFIX + "sync";
+    static final String TO_STORE = "to-store";
+    static final String FROM_STORE = "from-store";
+
+    // Annotations that users set.
+    static final String SERVICE = PREFIX + "service";
+    static final String ADDRESS = PREFIX + "address";
+    static final String GROUP = PREFIX + "group";
+    static final String PRUNE = PREFIX + "prune";
+
+    // Annotations that the sync sets.
+    static final String OWNER = PREFIX + "owner";
+    static final String SOURCE = PREFIX + "source";
+    static final String KEYS = PREFIX + "keys";
+
+    // Standard labels.
+    static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+    static final String VERSION = "app.kubernetes.io/version";
+    static final String SLICE_SERVICE = "kubernetes.io/service-name";
+    static final String SLICE_MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
+
+    private Labels() {}
+
+    static String label(HasMetadata object, String name) {
+        return object.getMetadata().getLabels().getOrDefault(name, "");
+    }
+
+    static String annotation(HasMetadata object, String name) {
+        return object.getMetadata().getAnnotations().getOrDefault(name, "");
+    }
+
+    /** Whether the user has allowed deletions for a mirrored ConfigMap. */
+    static boolean prunes(ConfigMap map) {
+        return annotation(map, PRUNE).equals("true");
+    }
+}

@@ -1,0 +1,234 @@
+package dev.store.kubernetes;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.ResolveResponse;
+import dev.store.api.v1.ServicePolicy;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.client.informers.cache.Cache;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Syncs Kubernetes Services to Store. The key is the name in Store. Instances are persistent, because instances with
+ * heartbeats would expire whenever the sync is down.
+ */
+final class ServiceImporter implements Reconciler {
+    private static final int CONCURRENT_WRITES = 32;
+
+    private final SyncContext context;
+    private final ObjectCache<Service> services;
+    private final ObjectCache<EndpointSlice> slices;
+    private final ServiceChanges changes;
+    private final Function<String, List<Service>> servicesByStoreName;
+    private final Function<String, List<EndpointSlice>> slicesByService;
+
+    ServiceImporter(
+            SyncContext context,
+            ObjectCache<Service> services,
+            ObjectCache<EndpointSlice> slices,
+            ServiceChanges changes) {
+        this.context = context;
+        this.services = services;
+        this.slices = slices;
+        this.changes = changes;
+        servicesByStoreName = services.index("store-name", InstanceMapping::storeName);
+        slicesByService = slices.index("service", ServiceImporter::serviceKey);
+    }
+
+    private static String serviceKey(EndpointSlice slice) {
+        return slice.getMetadata().getNamespace() + "/" + Labels.label(slice, Labels.SLICE_SERVICE);
+    }
+
+    private String storeName(EndpointSlice slice) {
+        Service service = services.get(serviceKey(slice));
+        return service == null ? "" : InstanceMapping.storeName(service);
+    }
+
+    @Override
+    public void watch(Consumer<String> changed) {
+        services.onChange(InstanceMapping::storeName, changed);
+        slices.onChange(this::storeName, changed);
+        changes.onChange(name -> {
+            if (changes.imported().contains(name)) {
+                changed.accept(name);
+            }
+        });
+    }
+
+    @Override
+    public boolean listed() {
+        return services.listed() && slices.listed() && changes.listed();
+    }
+
+    @Override
+    public Set<String> keys() {
+        Set<String> keys = services.keys(InstanceMapping::storeName);
+        keys.addAll(changes.imported());
+        return keys;
+    }
+
+    @Override
+    public void reconcile(String name, Problems problems) {
+        List<Service> sources = servicesByStoreName.apply(name);
+        Map<String, InstanceMapping.Imported> desired = desired(sources, problems);
+        ResolveResponse current = context.store().service(name);
+        Map<String, InstanceState> existing = new HashMap<>();
+        List<Instance> obsolete = new ArrayList<>();
+        for (InstanceState state : current.getInstancesList()) {
+            Instance instance = state.getInstance();
+            if (instance.getNode().equals(context.ownership().cluster())) {
+                existing.put(instance.getId(), state);
+            }
+            if (!desired.containsKey(instance.getId()) && isRemovable(instance, problems)) {
+                obsolete.add(instance);
+            }
+        }
+        if (!desired.isEmpty() && needsPolicy(current)) {
+            writeAll(List.of(current.getPolicy()), policy -> disableProtection(name, policy), problems);
+        }
+        writeAll(
+                List.copyOf(desired.values()),
+                wanted -> register(wanted, existing.get(wanted.instance().getId()), problems),
+                problems);
+        if (!obsolete.isEmpty() && (!sources.isEmpty() || context.mayRemove(problems))) {
+            writeAll(obsolete, this::deregister, problems);
+        }
+    }
+
+    /** Services share a name only by annotation. If default names collide, as for a-b/c and b/c-a, the oldest wins. */
+    private Map<String, InstanceMapping.Imported> desired(List<Service> sources, Problems problems) {
+        List<Service> oldestFirst = new ArrayList<>(sources);
+        oldestFirst.sort(
+                Comparator.comparing((Service service) -> service.getMetadata().getCreationTimestamp())
+                        .thenComparing(InstanceMapping::idPrefix));
+        Map<String, InstanceMapping.Imported> desired = new TreeMap<>();
+        boolean defaultNameTaken = false;
+        for (Service service : oldestFirst) {
+            problems.about(service);
+            boolean defaultName = Labels.annotation(service, Labels.SERVICE).isEmpty();
+            Optional<String> mistake = InstanceMapping.mistake(service);
+            if (mistake.isPresent()) {
+                problems.add("InvalidSetting", mistake.get());
+            } else if (defaultName && defaultNameTaken) {
+                problems.add("NameConflict", "another Service has the same name in Store; set " + Labels.SERVICE);
+            } else {
+                defaultNameTaken |= defaultName;
+                desired.putAll(InstanceMapping.map(
+                        service,
+                        slicesByService.apply(Cache.metaNamespaceKeyFunc(service)),
+                        context.ownership().cluster(),
+                        problems));
+            }
+        }
+        return desired;
+    }
+
+    /** An instance stays if its namespace is not watched, or while its Service has a mistyped setting. */
+    private boolean isRemovable(Instance instance, Problems problems) {
+        List<String> id = Splitter.on('/').splitToList(instance.getId());
+        String watched = context.options().kubeNamespace;
+        if (!context.ownership().owns(instance) || id.size() < 3 || (watched != null && !watched.equals(id.get(0)))) {
+            return false;
+        }
+        String key = id.get(0) + "/" + id.get(1);
+        Service service = services.get(key);
+        if (service != null
+                && !InstanceMapping.storeName(service).isEmpty()
+                && InstanceMapping.mistake(service).isPresent()) {
+            problems.add("RemovalDeferred", "the instances of " + key + " stay until its settings are valid");
+            return false;
+        }
+        return true;
+    }
+
+    /** Protection would return unready pods. An explicit threshold, or a service with other instances, is left alone. */
+    private static boolean needsPolicy(ResolveResponse service) {
+        return !service.getPolicy().hasProtectPercent()
+                && service.getInstancesList().stream()
+                        .allMatch(state -> state.getInstance().containsMetadata(Ownership.CLUSTER_METADATA));
+    }
+
+    private CompletableFuture<?> disableProtection(String name, ServicePolicy policy) {
+        return context.writes().toStore("disable the protection threshold of " + name, () -> context.store()
+                .setPolicy(name, policy.toBuilder().setProtectPercent(0)));
+    }
+
+    private CompletableFuture<?> register(
+            InstanceMapping.Imported wanted, @Nullable InstanceState current, Problems problems) {
+        Instance instance = wanted.instance();
+        if (current != null && !context.ownership().owns(current.getInstance())) {
+            problems.add("NotOwned", "the instance " + instance.getId() + " was not registered by this sync");
+            return CompletableFuture.completedFuture(current);
+        }
+        if (current != null && matches(current, wanted)) {
+            return CompletableFuture.completedFuture(current);
+        }
+        var request = RegisterRequest.newBuilder()
+                .setInstance(instance)
+                .setRegistration(context.ownership().syncName())
+                .setUpdate(true)
+                .setIfModRevision(current == null ? 0 : current.getModRevision())
+                .addResults(
+                        CheckState.newBuilder().setName(InstanceMapping.CHECK).setStatus(wanted.status()));
+        return context.writes()
+                .toStore("register " + instance.getService() + " " + instance.getId(), () -> context.store()
+                        .register(request));
+    }
+
+    /** Ignores the health and draining that the instance inherits from a node record. */
+    private static boolean matches(InstanceState current, InstanceMapping.Imported wanted) {
+        Instance registered = current.getDrainedByNode()
+                ? current.getInstance().toBuilder().clearDraining().build()
+                : current.getInstance();
+        return registered.equals(wanted.instance())
+                && current.getChecksList().stream()
+                        .anyMatch(check ->
+                                check.getName().equals(InstanceMapping.CHECK) && check.getStatus() == wanted.status());
+    }
+
+    private CompletableFuture<?> deregister(Instance instance) {
+        var ref = InstanceRef.newBuilder()
+                .setService(instance.getService())
+                .setNode(instance.getNode())
+                .setId(instance.getId())
+                .setRegistration(context.ownership().syncName());
+        return context.writes()
+                .toStore("deregister " + instance.getService() + " " + instance.getId(), () -> context.store()
+                        .deregister(ref));
+    }
+
+    /** Writes concurrently. A write that Store rejects, for example over a quota, does not stop the others. */
+    private static <T> void writeAll(List<T> items, Function<T, CompletableFuture<?>> write, Problems problems) {
+        for (List<T> batch : Lists.partition(items, CONCURRENT_WRITES)) {
+            for (CompletableFuture<?> call : batch.stream().map(write).toList()) {
+                try {
+                    StoreCalls.await(call);
+                } catch (StoreException e) {
+                    if (e.code().retryable() || e.code() == ErrorCode.VERSION_CONFLICT) {
+                        throw e;
+                    }
+                    problems.add("Rejected", "Store rejected a write: " + e.getMessage());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.store.kubernetes;
+
+import dev.store.api.client.StoreClient;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import picocli.CommandLine;
+
+/** The entry point of {@code store kubernetes sync}. */
+public final class SyncMain {
+    private static final List<String> COMMAND = List.of("kubernetes", "sync");
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
+
+    private SyncMain() {}
+
+    /** Runs until the process is stopped. The arguments may start with the command's name. */
+    public static void main(String[] arguments) {
+        int skipped = arguments.length >= 2 && List.of(arguments).subList(0, 2).equals(COMMAND) ? 2 : 0;
+        SyncOptions options = new SyncOptions();
+        // An argument such as `--token @FILE` is not a file of arguments.
+        CommandLine parser = new CommandLine(options).setExpandAtFiles(false).setUsageHelpWidth(120);
+        try {
+            if (!CommandLine.printHelpIfRequested(
+                    parser.parseArgs(Arrays.copyOfRange(arguments, skipped, arguments.length)))) {
+                options.validate();
+                run(options);
+            }
+        } catch (CommandLine.ParameterException | IllegalArgumentException e) {
+            System.err.println("error: " + e.getMessage() + "\nSee `store kubernetes sync --help`.");
+            System.exit(CommandLine.ExitCode.USAGE);
+        } catch (IOException e) {
+            System.err.println(
+                    "error: cannot listen on " + options.listen + ": " + e.getMessage() + "; change --listen");
+            System.exit(CommandLine.ExitCode.SOFTWARE);
+        }
+    }
+
+    private static void run(SyncOptions options) throws IOException {
+        try (StoreClient store = options.store.connect(System.getenv());
+                KubernetesClient kubernetes = KubernetesConnection.open(options.kubeconfig)) {
+            SyncContext context = SyncContext.of(options, store.calls(), kubernetes);
+            Election election = new Election(context, store);
+            try (StatusServer server = new StatusServer(options.listenAddress(), election, context.metrics())) {
+                Thread main = Thread.currentThread();
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> resign(election, main)));
+                election.run();
+            }
+        }
+    }
+
+    /** Releases the lock before the process exits, so that a standby does not have to wait for the lease. */
+    private static void resign(Election election, Thread main) {
+        election.stop();
+        try {
+            main.join(SHUTDOWN_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

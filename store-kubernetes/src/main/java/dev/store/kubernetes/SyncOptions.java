@@ -1,0 +1,165 @@
+package dev.store.kubernetes;
+
+import dev.store.api.text.HostPort;
+import dev.store.api.text.TimeText;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command line of the sync. */
+@Command(
+        name = "store kubernetes sync",
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        description = "Sync services and configuration between a Kubernetes cluster and a Store namespace.")
+final class SyncOptions {
+    private static final int MAX_REMOVALS = 100_000;
+
+    @Option(
+            names = "--cluster-name",
+            required = true,
+            paramLabel = "NAME",
+            description = "Marks what this sync owns. Each Kubernetes cluster needs a different name.")
+    String cluster = "";
+
+    @Option(
+            names = "--kubeconfig",
+            paramLabel = "FILE",
+            description = "Default: $KUBECONFIG, else ~/.kube/config, else the pod's service account.")
+    @Nullable
+    Path kubeconfig;
+
+    @Option(
+            names = "--kube-namespace",
+            paramLabel = "NAME",
+            description = "Watch only this Kubernetes namespace. Default: all.")
+    @Nullable
+    String kubeNamespace;
+
+    @Option(
+            names = "--target-namespace",
+            paramLabel = "NAME",
+            description =
+                    "Kubernetes namespace for exported services. Default: --kube-namespace, else the current one.")
+    @Nullable
+    String targetNamespace;
+
+    @Option(
+            names = "--to-kubernetes",
+            split = ",",
+            paramLabel = "PATTERN",
+            description = "Store services to export as Services with EndpointSlices; * is a wildcard.")
+    List<String> toKubernetes = new ArrayList<>();
+
+    @Option(
+            names = "--to-istio",
+            split = ",",
+            paramLabel = "PATTERN",
+            description = "Store services to export as Istio ServiceEntry objects.")
+    List<String> toIstio = new ArrayList<>();
+
+    @Option(names = "--istio-mesh-internal", description = "Declare that the exported instances have Istio sidecars.")
+    boolean meshInternal;
+
+    @Option(
+            names = "--config-groups",
+            split = ",",
+            paramLabel = "PATTERN",
+            description = "Configuration groups that labeled ConfigMaps may mirror.")
+    List<String> configGroups = new ArrayList<>();
+
+    @Option(names = "--dry-run", description = "Log each write instead of making it, and do not join the election.")
+    boolean dryRun;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description = "Address of /livez, /readyz and /metrics. Default: ${DEFAULT-VALUE}.")
+    String listen = "127.0.0.1:7404";
+
+    @Option(
+            names = "--leader-ttl",
+            paramLabel = "TIME",
+            description = "Time until a standby replaces an unresponsive leader. Default: ${DEFAULT-VALUE}.")
+    String leaderTtl = "15s";
+
+    @Option(
+            names = "--resync",
+            paramLabel = "TIME",
+            description = "Interval of the full comparison of both sides. Default: ${DEFAULT-VALUE}.")
+    String resync = "5m";
+
+    @Option(
+            names = "--max-removals",
+            paramLabel = "COUNT",
+            description = "Whole services that may be removed per minute. Default: ${DEFAULT-VALUE}.")
+    int maxRemovals = 30;
+
+    @Mixin
+    final StoreOptions store = new StoreOptions();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    boolean help;
+
+    /** Rejects invalid values before the process connects to anything. */
+    void validate() {
+        requireLabel("--cluster-name", cluster);
+        requireLabel("--kube-namespace", kubeNamespace);
+        requireLabel("--target-namespace", targetNamespace);
+        if (kubeNamespace != null && targetNamespace != null && !kubeNamespace.equals(targetNamespace)) {
+            throw new IllegalArgumentException(
+                    "--target-namespace: " + targetNamespace + " (expected: the same as --kube-namespace)");
+        }
+        if (maxRemovals < 0 || maxRemovals > MAX_REMOVALS) {
+            throw new IllegalArgumentException(
+                    "--max-removals: " + maxRemovals + " (expected: 0 to " + MAX_REMOVALS + ")");
+        }
+        NamePatterns.validate("--to-kubernetes", toKubernetes);
+        NamePatterns.validate("--to-istio", toIstio);
+        NamePatterns.validate("--config-groups", configGroups);
+        leaderTtl();
+        resync();
+        listenAddress();
+    }
+
+    Duration leaderTtl() {
+        return duration("--leader-ttl", leaderTtl);
+    }
+
+    Duration resync() {
+        return duration("--resync", resync);
+    }
+
+    InetSocketAddress listenAddress() {
+        try {
+            HostPort address = HostPort.parse(listen, null);
+            return new InetSocketAddress(address.host(), address.port());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--listen: " + listen + " (expected: HOST:PORT)", e);
+        }
+    }
+
+    private static Duration duration(String flag, String text) {
+        Duration value = TimeText.parse(text);
+        if (value == null || value.compareTo(Duration.ofSeconds(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(flag + ": " + text + " (expected: a duration from 1s to 24h)");
+        }
+        return value;
+    }
+
+    private static void requireLabel(String flag, @Nullable String value) {
+        if (value != null && !Names.isDnsLabel(value)) {
+            throw new IllegalArgumentException(
+                    flag + ": \"" + value + "\" (expected: 1 to 63 of a-z, 0-9 and '-', with no '-' at either end)");
+        }
+    }
+}
