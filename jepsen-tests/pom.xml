@@ -16,6 +16,11 @@
 
   <properties>
     <test.forks>1</test.forks>
+    <!-- -Dkubernetes.test=NAME selects among the tests that need a network namespace, as -Dit.test does among the others. -->
+    <kubernetes.test>dev/store/jepsen/kubernetes/*IT</kubernetes.test>
+    <kubernetes.skip>true</kubernetes.skip>
+    <processes.skip>${skipITs}</processes.skip>
+    <skipITs>false</skipITs>
   </properties>
 
   <dependencies>
@@ -82,6 +87,35 @@
             <jepsen.ports>${surefire.forkNumber}2000-${surefire.forkNumber}9999</jepsen.ports>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <skipITs>${processes.skip}</skipITs>
+              <excludes combine.children="append">
+                <exclude>dev/store/jepsen/kubernetes/*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <!-- One JVM, whose tests share a control plane, in a network namespace that has only loopback. -->
+          <execution>
+            <id>kubernetes</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <skipITs>${kubernetes.skip}</skipITs>
+              <test>${kubernetes.test}</test>
+              <forkCount>1</forkCount>
+              <jvm>${project.basedir}/src/test/isolated/bin/java</jvm>
+              <environmentVariables>
+                <JAVA_HOME>${java.home}</JAVA_HOME>
+              </environmentVariables>
+              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-kubernetes.xml</summaryFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -140,6 +174,9 @@
   <profiles>
     <profile>
       <id>full</id>
+      <properties>
+        <kubernetes.skip>${skipITs}</kubernetes.skip>
+      </properties>
       <dependencies>
         <!-- ConfigServerIT runs an application with the starter's classes. -->
         <dependency>
@@ -169,6 +206,28 @@
           </exclusions>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <id>selected-process-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <kubernetes.skip>true</kubernetes.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-kubernetes-tests</id>
+      <activation>
+        <property>
+          <name>kubernetes.test</name>
+        </property>
+      </activation>
+      <properties>
+        <processes.skip>true</processes.skip>
+      </properties>
     </profile>
   </profiles>
 </project>

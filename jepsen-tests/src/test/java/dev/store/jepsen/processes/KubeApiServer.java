@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /** A real kube-apiserver on loopback, with a client that is its administrator. */
-final class KubeApiServer implements AutoCloseable {
+public final class KubeApiServer implements AutoCloseable {
     private static final Duration CALL = Duration.ofMinutes(3);
 
     private final int port = Ports.free();
@@ -39,7 +39,7 @@ final class KubeApiServer implements AutoCloseable {
     private PeerProcess process;
 
     /** @param directory holds {@code ca.pem}, and the server's {@code api.pem} and {@code api-key.pem}; the server runs in it */
-    KubeApiServer(Path directory, List<String> storageFlags) throws IOException, GeneralSecurityException {
+    public KubeApiServer(Path directory, List<String> storageFlags) throws IOException, GeneralSecurityException {
         Files.writeString(directory.resolve("tokens.csv"), token + ",admin,1,system:masters\n");
         byte[] key = KeyPairGenerator.getInstance("RSA")
                 .generateKeyPair()
@@ -60,7 +60,7 @@ final class KubeApiServer implements AutoCloseable {
                 "--service-account-key-file=accounts.key",
                 "--service-account-signing-key-file=accounts.key",
                 "--service-account-issuer=https://127.0.0.1:" + port,
-                "--service-cluster-ip-range=10.96.0.0/24",
+                "--service-cluster-ip-range=10.96.0.0/16",
                 // The default of one minute cuts off a list of 300 MB on a slow machine.
                 "--request-timeout=10m",
                 "--token-auth-file=tokens.csv",
@@ -71,18 +71,27 @@ final class KubeApiServer implements AutoCloseable {
         process = start();
     }
 
+    /** The server's URL, which is also the issuer of its tokens. */
+    public String url() {
+        return "https://127.0.0.1:" + port;
+    }
+
+    public String adminToken() {
+        return token;
+    }
+
     /** Kills the server, starts it again and waits until it is ready. */
-    void restart() {
+    public void restart() {
         process.close();
         process = start();
     }
 
     /** The log since the last start. */
-    String log() {
+    public String log() {
         return process.log();
     }
 
-    HttpResponse<String> get(String path) {
+    public HttpResponse<String> get(String path) {
         return http.sendAsync(request(path).build(), BodyHandlers.ofString()).join();
     }
 
@@ -95,7 +104,7 @@ final class KubeApiServer implements AutoCloseable {
     }
 
     /** The events of a watch, which ends when the stream is closed. */
-    Stream<JsonObject> watch(String pathAndQuery) {
+    public Stream<JsonObject> watch(String pathAndQuery) {
         HttpResponse<Stream<String>> response = http.sendAsync(
                         request(pathAndQuery + "&watch=1&timeoutSeconds=600").build(), BodyHandlers.ofLines())
                 .join();
@@ -103,24 +112,43 @@ final class KubeApiServer implements AutoCloseable {
         return response.body().map(line -> JsonParser.parseString(line).getAsJsonObject());
     }
 
-    HttpResponse<String> post(String path, String json) {
+    public HttpResponse<String> post(String path, String json) {
+        return send("POST", path, "application/json", json);
+    }
+
+    public HttpResponse<String> delete(String path) {
+        return send("DELETE", path, "application/json", "");
+    }
+
+    /** Applies a JSON merge patch. */
+    public JsonObject patch(String path, String json) {
+        return parse(send("PATCH", path, "application/merge-patch+json", json));
+    }
+
+    /** Creates or updates an object with server-side apply. Unknown fields are errors. */
+    public JsonObject apply(String path, String yaml) {
+        String query = "?fieldManager=test&force=true&fieldValidation=Strict";
+        return parse(send("PATCH", path + query, "application/apply-patch+yaml", yaml));
+    }
+
+    public HttpResponse<String> send(String method, String path, String contentType, String body) {
         HttpRequest request = request(path)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .header("Content-Type", contentType)
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return http.sendAsync(request, BodyHandlers.ofString()).join();
     }
 
     /** Creates an object, and returns it as it was stored. */
-    JsonObject create(String path, String json) {
+    public JsonObject create(String path, String json) {
         return parse(post(path, json));
     }
 
-    JsonObject read(String path) {
+    public JsonObject read(String path) {
         return parse(get(path));
     }
 
-    static JsonObject parse(HttpResponse<String> response) {
+    public static JsonObject parse(HttpResponse<String> response) {
         if (response.statusCode() >= 300) {
             throw new AssertionError(response + ": " + response.body());
         }
@@ -147,7 +175,7 @@ final class KubeApiServer implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+        return HttpRequest.newBuilder(URI.create(url() + path))
                 .header("Authorization", "Bearer " + token)
                 .timeout(CALL);
     }
