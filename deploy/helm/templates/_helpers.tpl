@@ -1,0 +1,122 @@
+{{/* The prefix of all object names. The limit leaves room for the suffixes that the chart and Kubernetes append. */}}
+{{- define "store.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-store" .Release.Name) (contains "store" .Release.Name) -}}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" $name) -}}
+{{- fail (printf "the release name gives the name %q (expected: at most 40 of a-z, 0-9 and '-', starting with a letter)" $name) -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{/* Takes (list $ COMPONENT). */}}
+{{- define "store.selector" -}}
+app.kubernetes.io/name: store
+app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
+app.kubernetes.io/component: {{ last . }}
+{{- end -}}
+
+{{/* Takes (list $ COMPONENT). */}}
+{{- define "store.labels" -}}
+{{ include "store.selector" . }}
+app.kubernetes.io/version: {{ (first .).Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
+{{- end -}}
+
+{{/* The name, namespace and labels of an object. Takes (list $ NAME-SUFFIX COMPONENT). */}}
+{{- define "store.metadata" -}}
+name: {{ include "store.name" (first .) }}{{ index . 1 }}
+namespace: {{ (first .).Release.Namespace | quote }}
+labels:
+  {{- include "store.labels" (list (first .) (last .)) | nindent 2 }}
+{{- end -}}
+
+{{/* The domain of the headless Service, in which each pod has a DNS name. */}}
+{{- define "store.memberDomain" -}}
+{{ include "store.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{/* The client addresses of the initial members. */}}
+{{- define "store.endpoints" -}}
+{{- range $i := until (int .Values.initialMembers) -}}
+{{ if $i }},{{ end }}{{ include "store.name" $ }}-{{ $i }}.{{ include "store.memberDomain" $ }}:7400
+{{- end -}}
+{{- end -}}
+
+{{- define "store.tlsSecret" -}}
+{{ .Values.tls.secretName | default (printf "%s-tls" (include "store.name" .)) | quote }}
+{{- end -}}
+
+{{- define "store.backupClaim" -}}
+{{ .Values.backup.claimName | default (printf "%s-backup" (include "store.name" .)) | quote }}
+{{- end -}}
+
+{{/* The spec of a PersistentVolumeClaim. Takes a "storage" value. */}}
+{{- define "store.claim" -}}
+accessModes: [ReadWriteOnce]
+resources:
+  requests:
+    storage: {{ .size }}
+{{- with .className }}
+storageClassName: {{ quote . }}
+{{- end }}
+{{- end -}}
+
+{{/* The fields that all pods share. Service links would add STORE_* variables to the environment. */}}
+{{- define "store.pod" -}}
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{/* The fields that all containers share. */}}
+{{- define "store.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- end -}}
+
+{{/* The environment, mounts and volumes of a pod that calls Store with its service-account token. */}}
+{{- define "store.clientEnv" -}}
+- {name: STORE_ENDPOINTS, value: {{ include "store.endpoints" . | quote }}}
+- {name: STORE_CA, value: /var/run/store/ca.crt}
+- {name: STORE_TOKEN, value: "@/var/run/store/token"}
+{{- end -}}
+
+{{- define "store.clientMounts" -}}
+- {name: credentials, mountPath: /var/run/store, readOnly: true}
+- {name: tmp, mountPath: /tmp}
+{{- end -}}
+
+{{- define "store.clientVolumes" -}}
+{{- if not .Values.serviceAccountTokens.enabled -}}
+{{- fail "the backup and the sync authenticate with service-account tokens; set serviceAccountTokens.enabled to true" -}}
+{{- end -}}
+- name: credentials
+  projected:
+    sources:
+      - serviceAccountToken:
+          path: token
+          audience: {{ quote .Values.serviceAccountTokens.audience }}
+          expirationSeconds: 3600
+      - secret:
+          name: {{ include "store.tlsSecret" . }}
+          items:
+            - {key: ca.crt, path: ca.crt}
+- name: tmp
+  emptyDir: {}
+{{- end -}}

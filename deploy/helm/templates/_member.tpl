@@ -1,0 +1,38 @@
+{{/* The value of cluster.members. */}}
+{{- define "store.members" -}}
+{{- range $i := until (int .Values.initialMembers) -}}
+{{- $pod := printf "%s-%d" (include "store.name" $) $i -}}
+{{- $host := printf "%s.%s" $pod (include "store.memberDomain" $) -}}
+{{ if $i }},{{ end }}{{ $pod }}={{ $host }}:7401/{{ $host }}:7400
+{{- end -}}
+{{- end -}}
+
+{{/* The fields that a member's container shares with the one that restores a backup. It ends inside volumeMounts. */}}
+{{- define "store.memberContainer" -}}
+{{ include "store.container" . }}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+env:
+  - {name: STORE_CONFIG, value: /var/run/store/config/store.yaml}
+  - name: STORE_NODE_NAME
+    valueFrom:
+      fieldRef: {fieldPath: metadata.name}
+  - {name: STORE_CLIENT_ADVERTISE, value: "$(STORE_NODE_NAME).{{ include "store.memberDomain" . }}:7400"}
+  - {name: STORE_RAFT_ADVERTISE, value: "$(STORE_NODE_NAME).{{ include "store.memberDomain" . }}:7401"}
+  # For the store command under `kubectl exec`.
+  - {name: STORE_ENDPOINTS, value: "$(STORE_CLIENT_ADVERTISE)"}
+  - {name: STORE_CA, value: /var/run/store/tls/ca.crt}
+  - {name: STORE_CONTEXTS_FILE, value: /var/run/store/login/contexts}
+  {{- with .Values.extraEnv }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+volumeMounts:
+  - {name: data, mountPath: /var/lib/store}
+  - {name: config, mountPath: /var/run/store/config, readOnly: true}
+  - {name: tls, mountPath: /var/run/store/tls, readOnly: true}
+  - {name: root, mountPath: /var/run/store/root, readOnly: true}
+  - {name: login, mountPath: /var/run/store/login}
+  - {name: tmp, mountPath: /tmp}
+  {{- with .Values.extraVolumeMounts }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end -}}

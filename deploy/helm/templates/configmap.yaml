@@ -1,0 +1,9 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "store.metadata" (list . "" "member") | nindent 2 }}
+data:
+  store.yaml: |
+    {{- include "store.settings" . | nindent 4 }}
+  providers.yaml: |
+    {{- include "store.providers" . | nindent 4 }}

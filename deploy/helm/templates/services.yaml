@@ -1,0 +1,27 @@
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "store.metadata" (list . "-members" "member") | nindent 2 }}
+spec:
+  clusterIP: None
+  # Members must resolve each other to elect a leader, and no member is ready before that.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "store.selector" (list . "member") | nindent 4 }}
+  ports:
+    - {name: client, port: 7400, targetPort: client}
+    - {name: raft, port: 7401, targetPort: raft}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "store.metadata" (list . "" "client") | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  selector:
+    {{- include "store.selector" (list . "member") | nindent 4 }}
+  ports:
+    - {name: https, port: 7400, targetPort: client, appProtocol: https}

@@ -1,0 +1,142 @@
+{{- $name := include "store.name" . -}}
+{{- $selector := include "store.selector" (list . "member") -}}
+{{- if lt (int .Values.replicas) (int .Values.initialMembers) -}}
+{{- fail (printf "replicas is %v (expected: at least initialMembers, which is %v)" .Values.replicas .Values.initialMembers) -}}
+{{- end -}}
+{{- if and .Values.restore.file (or (ne (int .Values.replicas) 1) (not .Values.clusterName)) -}}
+{{- fail "restore.file needs replicas: 1 and a new clusterName; unset it before you add members" -}}
+{{- end -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "store.metadata" (list . "" "member") | nindent 2 }}
+# Members use their token only to read the API server's signing keys, which needs no RBAC role.
+automountServiceAccountToken: {{ .Values.serviceAccountTokens.enabled }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "store.metadata" (list . "" "member") | nindent 2 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-members
+  # The default would wait for the first pod to be ready, which needs a majority.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  selector:
+    matchLabels: {{- $selector | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "store.labels" (list . "member") | nindent 8 }}
+      annotations:
+        # Members read their settings only at startup, so a change must restart them.
+        checksum/settings: {{ print (include "store.settings" .) (include "store.providers" .) | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      {{- include "store.pod" . | nindent 6 }}
+      serviceAccountName: {{ $name }}
+      # SIGTERM transfers leadership. There is no preStop hook, because a pod that stops remains a member.
+      terminationGracePeriodSeconds: 30
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
+      {{- if eq .Values.spreadOverNodes "required" }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $selector | nindent 18 }}
+      {{- else }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- $selector | nindent 20 }}
+      {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- $selector | nindent 14 }}
+      {{- if .Values.restore.file }}
+      initContainers:
+        - name: restore
+          command:
+            - bash
+            - -ec
+            - |
+              cd /var/lib/store
+              if [ -e data ]; then echo "the volume has data, so nothing is restored"; exit; fi
+              rm -rf restoring
+              store snapshot restore /var/backups/store/{{ .Values.restore.file }} --node.data=restoring
+              mv restoring data
+          {{- include "store.memberContainer" . | nindent 10 }}
+            - {name: backups, mountPath: /var/backups/store, readOnly: true}
+      {{- end }}
+      containers:
+        - name: store
+          command:
+            - bash
+            - -ec
+            - |
+              if [ "${STORE_NODE_NAME##*-}" -ge {{ .Values.initialMembers }} ]; then exec store server --cluster.join=true; fi
+              exec store server --cluster.members={{ include "store.members" . }}
+          {{- include "store.memberContainer" . | nindent 10 }}
+          ports:
+            - {name: client, containerPort: 7400}
+            - {name: raft, containerPort: 7401}
+          # An empty member has an hour to receive the state.
+          startupProbe:
+            httpGet: {path: /startupz, port: client, scheme: HTTPS}
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 1200
+          livenessProbe:
+            httpGet: {path: /livez, port: client, scheme: HTTPS}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: client, scheme: HTTPS}
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 3
+      volumes:
+        - name: config
+          configMap:
+            name: {{ $name }}
+        - name: tls
+          secret:
+            secretName: {{ include "store.tlsSecret" . }}
+            defaultMode: 0440
+        - name: root
+          secret:
+            secretName: {{ .Values.root.secretName | default (print $name "-root") | quote }}
+            defaultMode: 0440
+        - name: login
+          emptyDir: {medium: Memory, sizeLimit: 1Mi}
+        - name: tmp
+          emptyDir: {}
+        {{- if .Values.restore.file }}
+        - name: backups
+          persistentVolumeClaim:
+            claimName: {{ include "store.backupClaim" . }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        {{- include "store.claim" .Values.storage | nindent 8 }}
