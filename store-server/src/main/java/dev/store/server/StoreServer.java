@@ -98,7 +98,8 @@ public final class StoreServer implements AutoCloseable {
         this.feed = feed;
         this.modules = modules;
         reads = new ReadPool(settings.limits().readThreads(), settings.limits().readQueue());
-        Authorizer authorizer = Authorizer.of(replica);
+        Authorizer authorizer =
+                Authorizer.of(replica, settings.access().rootPassword().isPresent());
         GrpcPort grpc = new GrpcPort(
                         settings.client(),
                         threads.eventLoops(),

@@ -34,7 +34,7 @@ public final class AccessTable {
     /** The prefix of principals that an identity provider authenticated: {@code idp:PROVIDER:SUBJECT}. They have no stored record. */
     public static final String PROVIDER_PREFIX = "idp:";
 
-    private final AccessMode mode;
+    private final @Nullable AccessMode mode;
     private final SortedMap<String, AccessUserRecord> users;
     private final SortedMap<String, AccessRoleRecord> roles;
     private final SortedMap<String, AccessTokenRecord> tokens;
@@ -42,7 +42,7 @@ public final class AccessTable {
     private final ConcurrentSkipListMap<String, PermissionSet> permissions = new ConcurrentSkipListMap<>();
 
     private AccessTable(
-            AccessMode mode,
+            @Nullable AccessMode mode,
             SortedMap<String, AccessUserRecord> users,
             SortedMap<String, AccessRoleRecord> roles,
             SortedMap<String, AccessTokenRecord> tokens,
@@ -56,13 +56,17 @@ public final class AccessTable {
 
     /** Returns a table with no users, roles or tokens, and with access control off. */
     public static AccessTable empty() {
-        return new AccessTable(
-                AccessMode.ACCESS_MODE_OFF, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new Credentials());
+        return new AccessTable(null, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new Credentials());
     }
 
     /** The enforcement mode of access control. */
     public AccessMode mode() {
-        return mode;
+        return mode == null ? AccessMode.ACCESS_MODE_OFF : mode;
+    }
+
+    /** Whether the mode has ever been changed from its default, off. */
+    public boolean isModeSet() {
+        return mode != null;
     }
 
     /** Users by name. */

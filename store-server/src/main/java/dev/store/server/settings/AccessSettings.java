@@ -1,10 +1,12 @@
 package dev.store.server.settings;
 
+import dev.store.api.files.FileAccess;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsSection;
 import dev.store.server.core.settings.YamlFields;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,16 +16,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The external identity providers that authenticate callers.
+ * The external identity providers that authenticate callers, and the first administrator.
  *
  * @param jwtIssuer a single issuer whose JWTs name stored users; empty for none
  * @param jwtAudience the audience that its JWTs must have
  * @param jwtKeys file or URL of its public keys
  * @param jwtUser the claim that names the user
  * @param providers those of the file {@code access.providers}
+ * @param rootPassword the content of {@code access.root-password-file}
  */
 public record AccessSettings(
-        String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser, List<IdentityProvider> providers) {
+        String jwtIssuer,
+        String jwtAudience,
+        String jwtKeys,
+        String jwtUser,
+        List<IdentityProvider> providers,
+        Optional<RootPassword> rootPassword) {
     static final SettingsSection SECTION = new SettingsSection("access");
     private static final SettingType<String> TEXT =
             SettingType.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
@@ -33,6 +41,13 @@ public record AccessSettings(
             "",
             "YAML file with identity providers (OIDC, Kubernetes, SPIFFE) and the rules that map their"
                     + " callers to roles. It is read at startup. Default: none.");
+    private static final Setting<Optional<Path>> ROOT_PASSWORD_FILE = SECTION.setting(
+            "root-password-file",
+            SettingType.optional(SettingType.FILE),
+            "",
+            "File with the first password of the administrator root. If the access control mode has never been set, the"
+                    + " node creates that user and enforces access control from its first request on. Use it on all"
+                    + " members. Requires tls.mode: require. Default: none.");
     private static final Setting<String> JWT_ISSUER = SECTION.setting(
             "jwt-issuer",
             TEXT,
@@ -58,7 +73,7 @@ public record AccessSettings(
 
     /** A single issuer whose JWTs name stored users. */
     public AccessSettings(String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser) {
-        this(jwtIssuer, jwtAudience, jwtKeys, jwtUser, List.of());
+        this(jwtIssuer, jwtAudience, jwtKeys, jwtUser, List.of(), Optional.empty());
     }
 
     AccessSettings(SettingValues values) {
@@ -67,7 +82,8 @@ public record AccessSettings(
                 values.get(JWT_AUDIENCE),
                 values.get(JWT_KEYS),
                 values.get(JWT_USER),
-                providers(values));
+                providers(values),
+                values.get(ROOT_PASSWORD_FILE).flatMap(file -> rootPassword(values, file)));
         Stream.of(JWT_AUDIENCE, JWT_KEYS)
                 .forEach(setting -> values.check(
                         jwtIssuer.isEmpty() || !values.text(setting).isEmpty(),
@@ -79,6 +95,24 @@ public record AccessSettings(
                 PROVIDERS,
                 "has svid-ca",
                 "tls.mode other than off, and tls.client-certificates other than none");
+    }
+
+    private static Optional<RootPassword> rootPassword(SettingValues values, Path file) {
+        // Without member certificates, a node that has no state cannot tell members from other callers.
+        values.check(TlsSettings.isRequired(values), ROOT_PASSWORD_FILE, file, "tls.mode: require together with it");
+        try {
+            RootPassword password = RootPassword.read(file);
+            values.check(
+                    password.isValid(), ROOT_PASSWORD_FILE, file + " has no usable password", RootPassword.EXPECTED);
+            return Optional.of(password);
+        } catch (IOException e) {
+            values.check(
+                    false,
+                    ROOT_PASSWORD_FILE,
+                    file + " cannot be read: " + FileAccess.readFailure(e),
+                    RootPassword.EXPECTED);
+            return Optional.empty();
+        }
     }
 
     private static List<IdentityProvider> providers(SettingValues values) {

@@ -119,6 +119,10 @@ public record TlsSettings(
                 && !values.text(CLIENT_CERTIFICATES).equalsIgnoreCase("none");
     }
 
+    static boolean isRequired(SettingValues values) {
+        return values.text(MODE).equalsIgnoreCase("require");
+    }
+
     private void checkFile(SettingValues values, Setting<Optional<Path>> setting) {
         values.check(
                 values.get(setting).isPresent(),

@@ -79,6 +79,11 @@ public class AccountView {
         return one(RecordKind.TOKEN, name, AccessTokenRecord.parser());
     }
 
+    /** Whether the mode has ever been changed from its default, off. */
+    public boolean isModeSet() {
+        return find(RecordKey.of(RecordKind.ACCESS_MODE)) != null;
+    }
+
     AccessModeRecord mode() {
         KeyRecord found = find(RecordKey.of(RecordKind.ACCESS_MODE));
         return found == null

@@ -112,11 +112,23 @@ public final class Authorizer {
 
     /** Creates the authorizer of a member. */
     public static Authorizer of(Replica replica) {
-        AccessTable empty = AccessTable.empty();
+        return of(replica, false);
+    }
+
+    /**
+     * Creates the authorizer of a member.
+     *
+     * @param enforceByDefault whether to enforce access control, without any users, as long as the member's state has no mode: in
+     *     a new cluster, and while an empty member catches up
+     */
+    public static Authorizer of(Replica replica, boolean enforceByDefault) {
+        AccessTable empty =
+                enforceByDefault ? AccessTable.empty().with(AccessMode.ACCESS_MODE_ENFORCE) : AccessTable.empty();
         return new Authorizer(
                 () -> {
                     try {
-                        return replica.access();
+                        AccessTable table = replica.access();
+                        return enforceByDefault && !table.isModeSet() ? empty : table;
                     } catch (StoreException e) {
                         // A member that is still joining has no data, and serves only its own status.
                         return empty;

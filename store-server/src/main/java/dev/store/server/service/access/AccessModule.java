@@ -16,6 +16,8 @@ public final class AccessModule implements ServerModule {
 
     private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofSeconds(1);
 
+    private static final Duration BOOTSTRAP_POLL_INTERVAL = Duration.ofMillis(250);
+
     private volatile @Nullable InsecurePortWarnings portWarnings;
     private volatile @Nullable IdentityProviders providers;
 
@@ -49,6 +51,8 @@ public final class AccessModule implements ServerModule {
         external.refreshKeys();
         context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
         context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context));
+        context.settings().access().rootPassword().ifPresent(password -> context.threads()
+                .every(BOOTSTRAP_POLL_INTERVAL, "access bootstrap", new AccessBootstrap(context, password)));
         ports.grpc()
                 .add(new AccessService(
                         context, new PermissionQueries(context.authorizer(), context.headers()), denials));

@@ -1,0 +1,98 @@
+package dev.store.server.service.access;
+
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ChangeUserRequest;
+import dev.store.api.v1.SetAccessModeRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.server.core.access.AccountDraft;
+import dev.store.server.core.access.ModeChange;
+import dev.store.server.core.access.UserChange;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.settings.RootPassword;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the first administrator and enforces access control in one write, unless the cluster's mode has ever been set. Until
+ * then the authorizer already enforces, so the cluster is never open. Every member tries, and only the first write succeeds.
+ */
+final class AccessBootstrap implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessBootstrap.class);
+    private static final Caller JOB = Caller.job("bootstrap");
+    private static final String ROOT = "root";
+
+    private final ServerContext context;
+    private final RootPassword password;
+    private final AtomicBoolean runningOrDone = new AtomicBoolean();
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    AccessBootstrap(ServerContext context, RootPassword password) {
+        this.context = context;
+        this.password = password;
+    }
+
+    /** Starts the write without blocking. A failed write is retried on the next call. */
+    @Override
+    public void run() {
+        if (runningOrDone.get() || !context.replica().info().ready() || runningOrDone.getAndSet(true)) {
+            return;
+        }
+        var unused = CompletableFuture.completedFuture(context.replica())
+                .thenCompose(replica ->
+                        replica.access().isModeSet() ? CompletableFuture.<Void>completedFuture(null) : write())
+                .exceptionally(failure -> {
+                    if (!warned.getAndSet(true)) {
+                        LOG.warn(
+                                "creating the first administrator failed, and is retried: {}",
+                                GrpcErrors.unwrap(failure).toString());
+                    }
+                    runningOrDone.set(false);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Void> write() {
+        AtomicBoolean first = new AtomicBoolean();
+        return context.accounts()
+                .passwords()
+                .hash(password.text())
+                .thenCompose(hash -> context.accounts().change(JOB, draft -> first.set(plan(draft, hash))))
+                .thenAccept(changed -> {
+                    if (first.get()) {
+                        record(changed.revision());
+                    }
+                });
+    }
+
+    /** Returns false if there is nothing to write. */
+    private static boolean plan(AccountDraft draft, String hash) {
+        if (draft.isModeSet()) {
+            return false;
+        }
+        new UserChange(ROOT, draft.user(ROOT) == null, hash, List.of(BuiltInRoles.ADMINISTRATOR), List.of())
+                .accept(draft);
+        new ModeChange(AccessMode.ACCESS_MODE_ENFORCE).accept(draft);
+        return true;
+    }
+
+    private void record(long revision) {
+        LOG.info("created the first administrator and enforced access control: user={} revision={}", ROOT, revision);
+        var user = ChangeUserRequest.newBuilder()
+                .setName(ROOT)
+                .addAddRoles(BuiltInRoles.ADMINISTRATOR)
+                .build();
+        var mode = SetAccessModeRequest.newBuilder()
+                .setMode(AccessMode.ACCESS_MODE_ENFORCE)
+                .build();
+        context.authorizer()
+                .recordAdminAction(JOB, AccessGrpc.getChangeUserMethod().getFullMethodName(), user, revision);
+        context.authorizer()
+                .recordAdminAction(JOB, AccessGrpc.getSetAccessModeMethod().getFullMethodName(), mode, revision);
+    }
+}
