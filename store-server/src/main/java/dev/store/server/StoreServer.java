@@ -20,6 +20,7 @@ import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.memory.MemoryUse;
+import dev.store.server.core.metrics.AutoscalingRoute;
 import dev.store.server.core.metrics.MetricsEndpoint;
 import dev.store.server.core.metrics.MetricsSource;
 import dev.store.server.core.metrics.ScrapeTargets;
@@ -115,7 +116,7 @@ public final class StoreServer implements AutoCloseable {
                 .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
         ServerContext context = context(authorizer, statusReporter(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
-        routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets());
+        routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets()).add(new AutoscalingRoute());
         tracing = new NodeTracing(settings);
         tracing.install(grpc, routes, replica);
         for (ServerModule module : modules) {

@@ -28,10 +28,11 @@ class HttpPermissionMatrixTest extends OneNode {
             if (table.isTestedElsewhere(path)) {
                 continue;
             }
+            String query = path.equals("/autoscaling") ? "?service=web" : "";
             callers.grantAndRevoke();
             List<Boolean> passed = new ArrayList<>();
             for (String caller : CallerKinds.ALL) {
-                passed.add(RawHttp.isAllowed(http.send("GET", path, caller, "")));
+                passed.add(RawHttp.isAllowed(http.send("GET", path + query, caller, "")));
             }
             wrong.add(table.compare(path, passed));
         }

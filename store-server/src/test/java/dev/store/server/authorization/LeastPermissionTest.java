@@ -193,6 +193,7 @@ class LeastPermissionTest {
         member.grpc("instance", "Discovery/UpdateInstance", "ref {" + INSTANCE + "} weight: 7");
         member.grpc("caller", "Discovery/WatchServices", "service: 'web'", "192.0.2.1");
         member.grpc("balancer", "Traffic/Watch", "services: 'web'", "timeout_ms");
+        assertThat(member.http("caller", "GET", "/autoscaling?service=web", "")).contains("\"available\":");
         assertThat(member.http("caller", "GET", "/sd/prometheus?service=web", ""))
                 .contains("192.0.2.1");
 

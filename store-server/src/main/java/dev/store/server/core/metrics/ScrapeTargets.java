@@ -10,13 +10,8 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.DiscoveryGrpc.DiscoveryBlockingStub;
-import dev.store.api.v1.Instance;
-import dev.store.api.v1.InstanceRef;
-import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
-import dev.store.api.v1.ResolveRequest;
-import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpAdapter;
@@ -38,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 public final class ScrapeTargets implements HttpAdapter {
     private static final String PATH = "/sd/prometheus";
     private static final Set<String> PARAMETERS = new TreeSet<>(Set.of("namespace", "service", "tag", "passing"));
-    private static final int PAGE = 1_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Override
@@ -82,34 +76,12 @@ public final class ScrapeTargets implements HttpAdapter {
         TargetGroups groups = new TargetGroups(namespace.isEmpty() ? "default" : namespace);
         List<String> names = wanted.getAll("service");
         for (String service : names.isEmpty() ? all(services, namespace) : names) {
-            groups.add(instances(services, namespace, service, wanted.getAll("tag")), passing);
+            InstancePages.forEach(
+                    services, namespace, service, wanted.getAll("tag"), page -> groups.add(page, passing));
         }
         HttpData json = HttpData.wrap(groups.json());
         LargeHttpResponses.need(context, json.length());
         return LargeHttpResponses.send(context, MediaType.JSON, json);
-    }
-
-    /** Reads page by page, because one response may not hold all instances. */
-    private static List<InstanceState> instances(
-            DiscoveryBlockingStub services, String namespace, String service, List<String> tags) {
-        List<InstanceState> found = new ArrayList<>();
-        ResolveRequest.Builder request = ResolveRequest.newBuilder()
-                .setNamespace(namespace)
-                .setService(service)
-                .addAllTags(tags)
-                .setEvery(true)
-                .setLimit(PAGE);
-        ResolveResponse page;
-        do {
-            page = services.resolve(request.build());
-            found.addAll(page.getInstancesList());
-            if (page.getMore()) {
-                Instance last = found.get(found.size() - 1).getInstance();
-                request.setAfter(
-                        InstanceRef.newBuilder().setNode(last.getNode()).setId(last.getId()));
-            }
-        } while (page.getMore());
-        return found;
     }
 
     private static List<String> all(DiscoveryBlockingStub services, String namespace) {
