@@ -65,6 +65,8 @@
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <!-- One version for all Jackson modules, which parse JSON and TOML and support the schema validator. -->
     <jackson.version>2.23.0</jackson.version>
+    <!-- Shared by the server's Jackson 2 and fabric8's Jackson 3. The SBOM names only one version. -->
+    <jackson.annotations.version>2.23</jackson.annotations.version>
     <!-- The last release series that works with Jackson 2. -->
     <json-schema.version>2.0.8</json-schema.version>
     <fabric8.version>8.0.0</fabric8.version>
@@ -248,6 +250,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.engine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson.annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
@@ -839,6 +846,19 @@
       <properties>
         <test.tags>full</test.tags>
         <test.process.excluded>**/SmokeIT.java</test.process.excluded>
+      </properties>
+    </profile>
+
+    <!-- -Dkubernetes.test=NAME: only that test of the package dev.store.jepsen.kubernetes. -->
+    <profile>
+      <id>selected-kubernetes-tests</id>
+      <activation>
+        <property>
+          <name>kubernetes.test</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
       </properties>
     </profile>
 

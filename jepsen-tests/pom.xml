@@ -19,8 +19,6 @@
     <!-- -Dkubernetes.test=NAME selects among the tests that need a network namespace, as -Dit.test does among the others. -->
     <kubernetes.test>dev/store/jepsen/kubernetes/*IT</kubernetes.test>
     <kubernetes.skip>true</kubernetes.skip>
-    <processes.skip>${skipITs}</processes.skip>
-    <skipITs>false</skipITs>
   </properties>
 
   <dependencies>
@@ -91,7 +89,6 @@
           <execution>
             <id>default</id>
             <configuration>
-              <skipITs>${processes.skip}</skipITs>
               <excludes combine.children="append">
                 <exclude>dev/store/jepsen/kubernetes/*</exclude>
               </excludes>
@@ -105,7 +102,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <skipITs>${kubernetes.skip}</skipITs>
+              <skipTests>${kubernetes.skip}</skipTests>
               <test>${kubernetes.test}</test>
               <forkCount>1</forkCount>
               <jvm>${project.basedir}/src/test/isolated/bin/java</jvm>
@@ -175,7 +172,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <kubernetes.skip>${skipITs}</kubernetes.skip>
+        <kubernetes.skip>${skipTests}</kubernetes.skip>
       </properties>
       <dependencies>
         <!-- ConfigServerIT runs an application with the starter's classes. -->
@@ -226,7 +223,7 @@
         </property>
       </activation>
       <properties>
-        <processes.skip>true</processes.skip>
+        <kubernetes.skip>false</kubernetes.skip>
       </properties>
     </profile>
   </profiles>
