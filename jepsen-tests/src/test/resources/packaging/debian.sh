@@ -50,6 +50,7 @@ export STORE_CA=/etc/store/ca.pem STORE_ENDPOINTS=127.0.0.1:7400
 start_node exec_unit store.service
 prints store stat -c %U "/proc/$node"
 put_get_and_watch store
+prints --cluster-name store kubernetes sync --help
 
 store token create admin --role administrator >/tmp/admin.token
 export STORE_TOKEN=@/tmp/admin.token

@@ -35,6 +35,7 @@ in_container() (exec_container "${entrypoint[@]}" "$@")
 
 start_node exec_container 'JAVA_TOOL_OPTIONS=-XX:MaxRAM=3g -XX:+PrintCommandLineFlags' "${entrypoint[@]}" "${command[@]}"
 put_get_and_watch in_container
+prints --cluster-name in_container kubernetes sync --help
 grep -q /opt/store/lib/server/classes- "/proc/$node/maps"
 in_container snapshot save backup.snapshot
 stop_node

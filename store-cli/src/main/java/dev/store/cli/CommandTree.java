@@ -125,6 +125,7 @@ final class CommandTree {
         all.put("namespace", NamespaceCommands::tree);
         all.put("server", ServerCommand::new);
         all.put("cluster", ClusterCommands::tree);
+        all.put("kubernetes", KubernetesCommands::tree);
         all.put("demo", DemoCommand::tree);
         all.put("version", VersionCommand::new);
         all.put("completion", CompletionCommand::new);

@@ -29,7 +29,8 @@ class CommandTreeTest {
         assertThat(all).hasSizeGreaterThan(25);
         for (CommandLine command : all) {
             String name = command.getCommandSpec().qualifiedName();
-            if (name.equals("store snapshot restore") || name.equals("store server")) {
+            if (List.of("store server", "store snapshot restore", "store kubernetes sync")
+                    .contains(name)) {
                 continue;
             }
             List<String> args = new ArrayList<>(List.of(name.split(" ")));

@@ -67,7 +67,8 @@ class DocumentedCommandsTest {
     private static boolean takes(CommandLine command, String option) {
         // The server runs these two commands, and its own parser handles their options.
         String name = command.getCommandSpec().qualifiedName();
-        return List.of("store server", "store snapshot restore").contains(name)
+        return List.of("store server", "store snapshot restore", "store kubernetes sync")
+                        .contains(name)
                 || command.getCommandSpec().findOption(option) != null;
     }
 }

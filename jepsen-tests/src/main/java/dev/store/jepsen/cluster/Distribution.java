@@ -54,7 +54,7 @@ public record Distribution(Path home) {
 
     /** Fails if a module was rebuilt but the layout was not, because a test would then run stale code. */
     private void requireCurrent() {
-        for (String part : List.of("server", "cli")) {
+        for (String part : List.of("server", "cli", "kubernetes")) {
             Path packaged = layout().resolve("lib").resolve(part);
             for (Path jar : list(home.resolve("store-" + part + "/target/dist/lib"), "store-*.jar")) {
                 if (differ(jar, packaged.resolve(jar.getFileName()))) {

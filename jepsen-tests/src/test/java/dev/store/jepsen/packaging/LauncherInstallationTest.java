@@ -175,6 +175,26 @@ class LauncherInstallationTest {
     }
 
     @Test
+    void aCheckoutBuildsTheSyncSeparately() throws Exception {
+        Path checkout = copyLauncher("checkout");
+        Path log = checkout.resolve("target/first-build.log");
+        Files.writeString(checkout.resolve("pom.xml"), "<version>2.0</version>\n");
+        Script.write(root.resolve("jdk/bin/javac"), "");
+        Script.write(root.resolve("maven/mvn"), "echo \"$*\"; exit 1\n");
+        environment.put("PATH", root.resolve("maven") + ":" + System.getenv("PATH"));
+
+        run(checkout, "cluster", "start");
+        assertThat(log).content().contains("-pl store-server,store-cli -am");
+        run(checkout, "kubernetes", "sync");
+        assertThat(log).content().contains("-pl store-kubernetes -am");
+
+        createJar(checkout.resolve("store-kubernetes/target/dist/lib/store-kubernetes-2.0.jar"));
+        assertThat(run(checkout, "kubernetes", "sync").output())
+                .contains("store-kubernetes-2.0.jar", "SyncMain")
+                .doesNotContain("building");
+    }
+
+    @Test
     void theHeapCanBeAShareOfTheMemoryLimit() throws Exception {
         environment.put("STORE_HEAP_PERCENT", "60");
         assertThat(run(home, "server").output())

@@ -24,7 +24,7 @@ public class ServerCommand implements Callable<Integer> {
         return ErrorReporter.run(context, false, () -> {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
-                    "this command is part of the server, which the client cannot start",
+                    "this command is a separate program, which the client cannot start",
                     "Run it through bin/store.",
                     ExitCode.FAILED);
         });
