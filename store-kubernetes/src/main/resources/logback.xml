@@ -6,6 +6,8 @@
     </encoder>
   </appender>
   <logger name="dev.store" level="INFO"/>
+  <!-- Warns that it cannot close each WebSocket that the API server has already dropped. -->
+  <logger name="io.fabric8.kubernetes.client.jdkhttp.JdkWebSocketImpl" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

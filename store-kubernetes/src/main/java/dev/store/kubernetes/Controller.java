@@ -17,6 +17,7 @@ final class Controller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final int WORKERS = 4;
     private static final long POLL_MILLIS = 50;
+    private static final Duration PAUSE_WARNING = Duration.ofSeconds(10);
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(200), Duration.ofSeconds(30));
 
     private final String name;
@@ -30,6 +31,8 @@ final class Controller implements AutoCloseable {
     private final Map<String, Long> retryAtNanos = new ConcurrentHashMap<>();
     private final Set<String> restOfRound = ConcurrentHashMap.newKeySet();
     private boolean roundRequested = true;
+    private long listedAtNanos = System.nanoTime();
+    private boolean pauseLogged;
 
     Controller(String name, Reconciler reconciler, SyncContext context, BooleanSupplier leading) {
         this.name = name;
@@ -58,6 +61,7 @@ final class Controller implements AutoCloseable {
 
     /** Queues a requested round and the retries that are due. Only the term's thread starts and checks rounds. */
     void tick() {
+        logPause();
         if (roundRequested && listed()) {
             roundRequested = false;
             Set<String> keys = reconciler.keys();
@@ -70,6 +74,20 @@ final class Controller implements AutoCloseable {
                 queue.addBackground(key);
             }
         });
+    }
+
+    /** Informers reconnect silently, so this is the only sign of an API server outage in the log. */
+    private void logPause() {
+        if (listed()) {
+            if (pauseLogged) {
+                LOG.info("{} resumed", name);
+            }
+            pauseLogged = false;
+            listedAtNanos = System.nanoTime();
+        } else if (!pauseLogged && System.nanoTime() - listedAtNanos > PAUSE_WARNING.toNanos()) {
+            pauseLogged = true;
+            LOG.warn("{} is paused until Kubernetes and Store are reachable and fully listed", name);
+        }
     }
 
     boolean roundFinished() {

@@ -99,7 +99,9 @@ final class Election {
             return Optional.of("cannot read the lock in Store: " + e.code());
         }
         LeaderTerm current = term;
-        return current == null || current.listed() ? Optional.empty() : Optional.of("still listing; see the log");
+        return current == null || current.listed()
+                ? Optional.empty()
+                : Optional.of("a watch is disconnected or still listing; see the log");
     }
 
     void stop() {

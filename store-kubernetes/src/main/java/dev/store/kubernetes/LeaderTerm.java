@@ -79,7 +79,7 @@ final class LeaderTerm implements AutoCloseable {
         }
     }
 
-    /** Informers hide an outage by reconnecting, so a round counts only if the API server responds. */
+    /** A watch can stay open to an unresponsive host, so a round counts only if the API server responds. */
     private void countRound() {
         try {
             context.kubernetes().getKubernetesVersion();

@@ -43,10 +43,28 @@ final class ObjectCache<T extends HasMetadata> implements AutoCloseable {
                 return super.put(key, object);
             }
         });
+        informer.addEventHandler(new ListLogger<>(kind));
         informer.exceptionHandler((started, failure) -> {
             LOG.warn("cannot watch {}; listing again: {}", kind, String.valueOf(Throwables.getRootCause(failure)));
             return true;
         });
+    }
+
+    /** Logs each complete list, because the informer recovers from a 410 Gone without reporting it. */
+    private record ListLogger<T>(String kind) implements ResourceEventHandler<T> {
+        @Override
+        public void onList(String resourceVersion, boolean remainedEmpty) {
+            LOG.info("listed {} at resource version {}", kind, resourceVersion);
+        }
+
+        @Override
+        public void onAdd(T object) {}
+
+        @Override
+        public void onUpdate(T before, T after) {}
+
+        @Override
+        public void onDelete(T object, boolean finalStateUnknown) {}
     }
 
     /** Adds an index, and returns its lookup function. Objects with an empty key are left out. */
@@ -95,7 +113,7 @@ final class ObjectCache<T extends HasMetadata> implements AutoCloseable {
         return informer.getStore().getByKey(key);
     }
 
-    /** False until the first list is complete, and during the new list that follows a 410 Gone. */
+    /** False until the first list is complete, while the watch is disconnected, and during the list that follows a 410 Gone. */
     boolean listed() {
         return informer.hasSynced() && informer.isWatching();
     }
