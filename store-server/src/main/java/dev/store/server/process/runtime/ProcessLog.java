@@ -72,7 +72,7 @@ public final class ProcessLog {
             String logger = line.getLoggerName();
             LoggerFactory.getLogger(logger == null || logger.isEmpty() ? "java" : logger)
                     .atLevel(
-                            isWriteToClosedStream(line)
+                            isWriteToClosedStream(line) || isFailedLookup(line)
                                     ? Level.DEBUG
                                     : level(line.getLevel().intValue()))
                     .setCause(line.getThrown())
@@ -83,6 +83,14 @@ public final class ProcessLog {
         private static boolean isWriteToClosedStream(LogRecord line) {
             Throwable cause = line.getThrown();
             return cause != null && "Stream closed before write could take place".equals(cause.getMessage());
+        }
+
+        /**
+         * gRPC warns with a stack trace for each failed DNS lookup, several times a second while a member's pod does not exist. The
+         * node itself reports members that it cannot reach.
+         */
+        private static boolean isFailedLookup(LogRecord line) {
+            return String.valueOf(line.getMessage()).contains("Failed to resolve name.");
         }
 
         private static Level level(int value) {

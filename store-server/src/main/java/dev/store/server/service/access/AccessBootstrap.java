@@ -47,9 +47,11 @@ final class AccessBootstrap implements Runnable {
                 .thenCompose(replica ->
                         replica.access().isModeSet() ? CompletableFuture.<Void>completedFuture(null) : write())
                 .exceptionally(failure -> {
-                    if (!warned.getAndSet(true)) {
+                    // A follower also fails while it catches up with a cluster that has long had its administrator.
+                    var info = context.replica().info();
+                    if (info.name().equals(info.leader()) && !warned.getAndSet(true)) {
                         LOG.warn(
-                                "creating the first administrator failed, and is retried: {}",
+                                "cannot create the first administrator yet, which needs all members to have started; retrying: {}",
                                 GrpcErrors.unwrap(failure).toString());
                     }
                     runningOrDone.set(false);
