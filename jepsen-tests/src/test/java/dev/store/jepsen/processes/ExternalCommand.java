@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs an external program, such as an etcd client. Closing it kills the processes that are still running. */
-final class ExternalCommand implements AutoCloseable {
+public final class ExternalCommand implements AutoCloseable {
     private static final Duration LIMIT = Await.TIMEOUT;
 
     private final List<String> program;
@@ -29,7 +29,7 @@ final class ExternalCommand implements AutoCloseable {
      *
      * @param directory the working directory, which also holds the output
      */
-    ExternalCommand(List<String> program, Path directory, Map<String, String> environment) {
+    public ExternalCommand(List<String> program, Path directory, Map<String, String> environment) {
         this.program = List.copyOf(program);
         this.directory = directory;
         this.environment = Map.copyOf(environment);
@@ -47,11 +47,11 @@ final class ExternalCommand implements AutoCloseable {
      *
      * @param output the standard output and standard error
      */
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {}
 
     /** A process that runs in the background. */
-    record Running(Process process, Path output) {
-        String printed() {
+    public record Running(Process process, Path output) {
+        public String printed() {
             try {
                 return Files.readString(output);
             } catch (IOException e) {
@@ -69,7 +69,7 @@ final class ExternalCommand implements AutoCloseable {
             ChildProcesses.signal(process.pid(), "INT");
         }
 
-        Result end() {
+        public Result end() {
             try {
                 if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
@@ -84,7 +84,7 @@ final class ExternalCommand implements AutoCloseable {
     }
 
     /** Runs the program and waits for it to exit. */
-    Result run(String... arguments) {
+    public Result run(String... arguments) {
         return start(arguments).end();
     }
 
@@ -104,7 +104,7 @@ final class ExternalCommand implements AutoCloseable {
     }
 
     /** Starts the program in the background. */
-    Running start(String... arguments) {
+    public Running start(String... arguments) {
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(arguments));
         return start(command);
