@@ -225,6 +225,21 @@
       <properties>
         <kubernetes.skip>false</kubernetes.skip>
       </properties>
+      <dependencies>
+        <dependency>
+          <groupId>dev.store</groupId>
+          <artifactId>store-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>
