@@ -22,6 +22,7 @@ class ArchitectureDocTest {
         "store-raft, raft",
         "store-server, server",
         "store-cli, cli",
+        "store-kubernetes, kubernetes",
         "store-testing, testing",
         "integrations/spring-boot-starter, spring",
         "jepsen-tests, jepsen",

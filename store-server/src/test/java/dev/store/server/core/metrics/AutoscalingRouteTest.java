@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the JSON that an autoscaler receives. Each test has its own namespace. */
@@ -56,6 +57,7 @@ class AutoscalingRouteTest extends OneNode {
     }
 
     @Test
+    @Tag("long")
     void instancesBeyondOneResponseAreCounted() throws Exception {
         for (int i = 0; i < 100; i++) {
             Instance.Builder large = withQueue("2");
