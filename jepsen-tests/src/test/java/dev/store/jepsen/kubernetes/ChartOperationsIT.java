@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ChartOperationsIT {
     @Test
-    void clusterGrowsFromThreeToFiveMembersAndShrinksAgain() throws IOException {
+    void clusterGrowsFromThreeToFiveMembers() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             release.deploy();
             start(release, 0, 1, 2);
@@ -38,15 +38,22 @@ class ChartOperationsIT {
             release.member(2).close();
             assertThat(release.asRoot(4, "store put tolerated two; store get greeting"))
                     .endsWith("hello");
-            start(release, 1, 2);
+        }
+    }
 
-            release.asRoot(0, "store member remove store-4; store member remove store-3");
+    @Test
+    void clusterShrinksAndSurvivesTheRestartOfAllPods() throws IOException {
+        try (ChartRelease release = new ChartRelease()) {
+            release.deploy("--set=replicas=4,initialMembers=4");
+            start(release, 0, 1, 2, 3);
+
+            release.asRoot(0, "store put greeting hello; store member remove store-3");
             release.deploy("--set=replicas=3,initialMembers=3");
             List.of(0, 1, 2).forEach(ordinal -> release.member(ordinal).close());
             // All pods return at new addresses at once.
             start(release, 0, 1, 2);
             awaitVoters(release, 3);
-            assertThat(release.asRoot(0, "store get tolerated")).isEqualTo("two");
+            assertThat(release.asRoot(0, "store get greeting")).isEqualTo("hello");
         }
     }
 
