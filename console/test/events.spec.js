@@ -61,3 +61,19 @@ test("a stream without heartbeats is replaced", async ({ page, open, namespace }
     await put(namespace, "later");
     await expect(names(page)).toHaveText(["later"]);
 });
+
+test("a stream and a read recover from one denial, as a restarting node can send", async ({
+    page,
+    open,
+    namespace,
+}) => {
+    const error = { code: "PERMISSION_DENIED", reason: "PERMISSION_DENIED", message: "an anonymous caller" };
+    for (const method of ["watch", "list"]) {
+        await page.route(`**/api/v1/events/${method}`, (route) => route.fulfill({ status: 403, json: { error } }), {
+            times: 1,
+        });
+    }
+    await put(namespace, "earlier");
+    await open("events");
+    await expect(names(page)).toHaveText(["earlier"]);
+});

@@ -35,6 +35,15 @@ export class ApiError extends Error {
 }
 
 /**
+ * Whether a read was denied. Such a read is repeated once: a node that was replaying its log after a restart may have
+ * admitted it as anonymous, before it knew the token.
+ * @param {unknown} failure
+ */
+export function isDenial(failure) {
+    return failure instanceof ApiError && failure.code === "PERMISSION_DENIED";
+}
+
+/**
  * @typedef {object} CallOptions
  * @property {AbortSignal} [signal]
  * @property {string} [token] used instead of the tab's token; if it is rejected, the call fails

@@ -1,4 +1,4 @@
-import { ApiError, online } from "./api.js";
+import { ApiError, isDenial, online } from "./api.js";
 
 const RETRY_MS = 1000;
 
@@ -84,6 +84,7 @@ export class Query {
             const temporary = failure instanceof ApiError && failure.temporary;
             if (temporary) delay = RETRY_MS;
             else this.value = undefined;
+            if (isDenial(failure) && !isDenial(this.error)) delay = RETRY_MS;
             this.error = /** @type {Error} */ (failure);
         }
         this.#host.requestUpdate();

@@ -1,4 +1,4 @@
-import { ApiError, stream } from "./api.js";
+import { ApiError, isDenial, stream } from "./api.js";
 
 const RETRY_MS = 1000;
 
@@ -74,6 +74,7 @@ export class Subscription {
      * @param {AbortSignal} signal
      */
     async #run(request, signal) {
+        let denials = 0;
         while (!signal.aborted) {
             try {
                 let fresh = this.#lastEventId === undefined;
@@ -84,10 +85,11 @@ export class Subscription {
                     if (this.#resume) this.#lastEventId = id ?? this.#lastEventId;
                     this.#onMessage(message, fresh);
                     fresh = false;
+                    denials = 0;
                 }
             } catch (failure) {
                 if (signal.aborted) return;
-                if (!this.#canRetry(failure)) {
+                if (isDenial(failure) ? ++denials > 1 : !this.#canRetry(failure)) {
                     this.error = /** @type {Error} */ (failure);
                     this.#host.requestUpdate();
                     return;
