@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs each workload for a second against one real node. */
+@Tag("long")
 @Timeout(180)
 class LoadIT {
     private static final LoadSettings SETTINGS =
