@@ -7,24 +7,32 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reports the freshness of the in-memory views from which xDS resources are built. */
 public record RecordFreshness(Records records) implements XdsContext.Freshness {
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
     @Override
     public long reached() {
         return records.reached();
     }
 
     /**
-     * A client that has seen a later revision comes from a member that is further ahead, or from a cluster that no longer exists.
+     * The views first catch up with this member's applied state. Otherwise a proxy that starts right after a publication could get
+     * an empty first response, and report that it is ready without its listeners.
+     *
+     * <p>A client that has seen a later revision comes from a member that is further ahead, or from a cluster that no longer exists.
      * Waiting for its revision would lock it out in the second case. A linearizable read is right in both cases: afterwards the views
      * include every revision that this cluster has shown to any client.
      */
     @Override
     public CompletableFuture<Long> atLeast(long revision) {
         boolean reached = revision <= Math.max(0, records.reached());
-        return records.fresh(ReadOptions.newBuilder()
-                .setConsistency(
-                        reached
-                                ? ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
-                                : ReadConsistency.READ_CONSISTENCY_LINEARIZABLE)
-                .build());
+        if (!reached) {
+            return records.fresh(ReadOptions.getDefaultInstance());
+        }
+        return records.reads()
+                .fresh(LOCAL)
+                .thenCompose(applied -> records.fresh(
+                        LOCAL.toBuilder().setAtLeastRevision(applied).build()));
     }
 }

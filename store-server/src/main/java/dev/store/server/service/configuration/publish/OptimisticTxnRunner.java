@@ -68,7 +68,7 @@ public final class OptimisticTxnRunner {
         this.records = records;
     }
 
-    /** Runs a write on behalf of a caller. */
+    /** Runs a write on behalf of a caller. It completes once this member's views, which also feed xDS, include the write. */
     public <T> CompletableFuture<T> run(Caller caller, Change<T> change) {
         return OptimisticRetry.run(
                 MAX_ATTEMPTS,
@@ -155,7 +155,7 @@ public final class OptimisticTxnRunner {
         }
 
         private CompletableFuture<Optional<T>> propose(RecordCommand command) {
-            return records.commit(command.build()).thenApply(result -> {
+            return records.commitAndAwaitViews(command.build()).thenApply(result -> {
                 conflictRevision = result.getRevision();
                 return result.getTxn().getSucceeded() ? Optional.of(change.response(result)) : Optional.empty();
             });
