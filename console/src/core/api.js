@@ -35,7 +35,7 @@ export class ApiError extends Error {
 }
 
 /**
- * Whether a read was denied. Such a read is repeated once: a node that was replaying its log after a restart may have
+ * Whether a read was denied. Such a read is repeated once: a node that is catching up with the leader may have
  * admitted it as anonymous, before it knew the token.
  * @param {unknown} failure
  */

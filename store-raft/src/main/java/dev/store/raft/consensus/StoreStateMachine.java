@@ -1,6 +1,8 @@
 package dev.store.raft.consensus;
 
+import dev.store.raft.consensus.log.AppliedMarkerFile;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
+import dev.store.raft.consensus.log.LogReplay;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.log.LogSyncs;
 import dev.store.raft.consensus.log.UnappliedEntries;
@@ -26,6 +28,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -34,6 +37,7 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,11 +66,12 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     private volatile @Nullable LogRetention retention;
     private volatile @Nullable LogSyncs logSyncs;
     private volatile @Nullable UnappliedEntries unapplied;
+    /** Null during the replay at startup, so that a crash in it leaves the recorded position unchanged. */
+    private volatile @Nullable AppliedMarkerFile appliedMarker;
 
     private volatile boolean dismissed;
     private volatile TermIndex applied = TermIndex.INITIAL_VALUE;
     private final AtomicLong bytesApplied = new AtomicLong();
-    private final AtomicLong entriesApplied = new AtomicLong();
 
     /**
      * Receives the state machine's events. Ratis threads call these methods, some while holding locks, so they must not
@@ -125,7 +130,30 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         retainFromSnapshot();
         // The changes in the stored state were delivered before the restart, to listeners that no longer exist.
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
+        replay(storage, RaftServerConfigKeys.Log.Appender.bufferByteLimit(raftServer.getProperties()));
+        appliedMarker = new AppliedMarkerFile(logDirectory);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+
+    /** Applies the entries that the state has lost in a crash. */
+    private void replay(RaftStorage storage, SizeInBytes maxEntrySize) throws IOException {
+        long start = System.nanoTime();
+        long entries = new LogReplay(storage, maxEntrySize).run(applied.getIndex(), entry -> {
+            if (entry.hasStateMachineLogEntry()) {
+                apply(entry, null);
+            } else {
+                notifyTermIndexUpdated(entry.getTerm(), entry.getIndex());
+            }
+        });
+        // Ratis delivers the same entries again, and they are counted then.
+        bytesApplied.set(0);
+        if (entries > 0) {
+            LOG.info(
+                    "state recovered from the log: entries={} index={} after={}ms",
+                    entries,
+                    applied.getIndex(),
+                    (System.nanoTime() - start) / 1_000_000);
+        }
     }
 
     /**
@@ -191,6 +219,10 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     @Override
     public void close() {
         getLifeCycle().checkStateAndClose(holder::close);
+        AppliedMarkerFile marker = appliedMarker;
+        if (marker != null) {
+            marker.close();
+        }
     }
 
     /** Called by the log writer thread before it syncs what it wrote. */
@@ -254,9 +286,15 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        apply(
+                transaction.getLogEntry(),
+                transaction.getStateMachineContext() instanceof PendingBatch batch ? batch : null);
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** @param pending the entry's batch if this member proposed it, which saves parsing the entry */
+    private void apply(LogEntryProto entry, @Nullable PendingBatch pending) {
         guarded("cannot apply a log entry", () -> {
-            LogEntryProto entry = transaction.getLogEntry();
-            PendingBatch pending = transaction.getStateMachineContext() instanceof PendingBatch batch ? batch : null;
             byte[] data = null;
             LogBatch batch;
             if (pending != null) {
@@ -274,7 +312,6 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             }
             return true;
         });
-        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     @Override
@@ -291,8 +328,11 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
      * never lowered.
      */
     private void advanceApplied(long term, long index) {
-        entriesApplied.incrementAndGet();
         if (index > applied.getIndex()) {
+            AppliedMarkerFile marker = appliedMarker;
+            if (marker != null) {
+                marker.record(term, index);
+            }
             applied = TermIndex.valueOf(term, index);
             appliedIndex.advance(index, keyspace().revision());
         }
@@ -306,11 +346,6 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     /** The bytes of entries applied since startup, for the snapshot schedule. */
     long bytesApplied() {
         return bytesApplied.get();
-    }
-
-    /** The number of entries applied since startup. */
-    long entriesApplied() {
-        return entriesApplied.get();
     }
 
     // ---- snapshots

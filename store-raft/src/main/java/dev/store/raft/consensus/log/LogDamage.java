@@ -6,8 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * {@link LogTailRepair} has already checked the open one.
  */
 public final class LogDamage {
-    private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
     private static final int HEADER_BYTES = 8;
 
     private LogDamage() {}
@@ -24,13 +21,12 @@ public final class LogDamage {
     /** Describes where the closed segments are damaged, and what to do; null if they are intact. */
     public static @Nullable String find(Path logDirectory, String member) {
         try {
-            List<Path> files = Directories.list(logDirectory).stream()
-                    .filter(file ->
-                            CLOSED.matcher(file.getFileName().toString()).matches())
-                    .sorted(Comparator.comparingLong(LogDamage::first))
+            List<ClosedSegment> segments = Directories.list(logDirectory).stream()
+                    .flatMap(file -> ClosedSegment.of(file).stream())
+                    .sorted(Comparator.comparingLong(ClosedSegment::first))
                     .toList();
-            for (Path file : files) {
-                String damage = damage(file);
+            for (ClosedSegment segment : segments) {
+                String damage = damage(segment);
                 if (damage != null) {
                     return damage
                             + ". Its entries may be lost on this member, but the other members have them."
@@ -46,33 +42,20 @@ public final class LogDamage {
         }
     }
 
-    private static @Nullable String damage(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+    private static @Nullable String damage(ClosedSegment segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment.file());
         LogRecords records = new LogRecords(bytes);
-        long next = first(file);
+        long next = segment.first();
         int at = HEADER_BYTES;
-        while (next <= last(file)) {
+        while (next <= segment.last()) {
             LogRecords.Frame frame = at < bytes.length ? records.read(at) : null;
             if (frame == null || frame.index() != next) {
-                return "log file " + file + ": damaged at byte " + at + " (expected: entry " + next + " of "
-                        + last(file) + ")";
+                return "log file " + segment.file() + ": damaged at byte " + at + " (expected: entry " + next + " of "
+                        + segment.last() + ")";
             }
             at = frame.end();
             next++;
         }
         return null;
-    }
-
-    private static long first(Path file) {
-        return number(file, 1);
-    }
-
-    private static long last(Path file) {
-        return number(file, 2);
-    }
-
-    private static long number(Path file, int group) {
-        Matcher name = CLOSED.matcher(file.getFileName().toString());
-        return name.matches() ? Long.parseLong(name.group(group)) : -1;
     }
 }

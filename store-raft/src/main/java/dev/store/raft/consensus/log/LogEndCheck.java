@@ -6,16 +6,12 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Refuses a log that ends before an index that this member once had, for example because its files were deleted. Such a
  * member has lost its record of votes and acknowledged entries.
  */
 public final class LogEndCheck {
-    private static final Pattern CLOSED_FILE = Pattern.compile("log_\\d+-(\\d+)");
-
     private LogEndCheck() {}
 
     /**
@@ -29,10 +25,8 @@ public final class LogEndCheck {
             throws IOException {
         long reached = Math.max(lastInOpenFile, snapshotIndex);
         for (Path file : Directories.list(DataDirectory.logDirectory(options))) {
-            Matcher closed = CLOSED_FILE.matcher(file.getFileName().toString());
-            if (closed.matches()) {
-                reached = Math.max(reached, Long.parseLong(closed.group(1)));
-            }
+            reached = Math.max(
+                    reached, ClosedSegment.of(file).map(ClosedSegment::last).orElse(-1L));
         }
         require(
                 options,

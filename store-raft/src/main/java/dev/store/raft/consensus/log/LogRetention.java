@@ -3,11 +3,8 @@ package dev.store.raft.consensus.log;
 import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Decides how much of the Raft log is deleted ("purged", in Ratis' terms) after a snapshot. Ratis measures the log only
@@ -17,7 +14,6 @@ import java.util.regex.Pattern;
  */
 public final class LogRetention {
     private static final long NONE = -1;
-    private static final Pattern CLOSED_FILE = Pattern.compile("log_(\\d+)-(\\d+)");
 
     private final Path logDirectory;
     private final long entriesKept;
@@ -36,9 +32,6 @@ public final class LogRetention {
         this.bytesKept = bytesKept;
         this.needs = needs;
     }
-
-    /** A closed log segment. */
-    private record ClosedSegment(long first, long last, long bytes) {}
 
     /**
      * Records the snapshot from which Ratis continues: at startup, or after another member's snapshot was installed.
@@ -86,17 +79,10 @@ public final class LogRetention {
     }
 
     private List<ClosedSegment> closedUpTo(long snapshotIndex) throws IOException {
-        List<ClosedSegment> files = new ArrayList<>();
-        for (Path file : Directories.list(logDirectory)) {
-            Matcher name = CLOSED_FILE.matcher(file.getFileName().toString());
-            if (name.matches() && Long.parseLong(name.group(2)) <= snapshotIndex) {
-                files.add(new ClosedSegment(
-                        Long.parseLong(name.group(1)),
-                        Long.parseLong(name.group(2)),
-                        file.toFile().length()));
-            }
-        }
-        files.sort(Comparator.comparingLong(ClosedSegment::first).reversed());
-        return files;
+        return Directories.list(logDirectory).stream()
+                .flatMap(file -> ClosedSegment.of(file).stream())
+                .filter(segment -> segment.last() <= snapshotIndex)
+                .sorted(Comparator.comparingLong(ClosedSegment::first).reversed())
+                .toList();
     }
 }
