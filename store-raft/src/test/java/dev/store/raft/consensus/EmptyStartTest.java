@@ -7,6 +7,7 @@ import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +46,27 @@ class EmptyStartTest {
             cluster.putWithRetries("n2", "k", "w");
             assertThat(cluster.read("n3", "k")).isEqualTo("w");
             assertThat(cluster.node("n3").dependencies().fatal).isEmpty();
+        }
+    }
+
+    @Test
+    void clusterFormsAlthoughItsFirstLeaderStopsBeforeAnyFollowerHasAnEntry() {
+        try (Cluster cluster = new Cluster(directory)) {
+            List<PeerAddress> founders =
+                    Stream.of("n1", "n2", "n3").map(cluster::address).toList();
+            List<String> running = List.of("n1", "n2");
+            running.forEach(cluster.partition()::starve);
+            running.forEach(name -> cluster.start(cluster.address(name), founders));
+            Predicate<String> hasLog = name -> cluster.log(name).getLastIndex() >= 0;
+            Cluster.await("the first entry", () -> running.stream().anyMatch(hasLog));
+            String winner = running.stream().filter(hasLog).findFirst().orElseThrow();
+
+            cluster.stop(winner);
+            cluster.partition().heal();
+            cluster.start(cluster.address(winner), founders);
+
+            cluster.putWithRetries("n1", "k", "v");
+            assertThat(running).allMatch(name -> id(cluster, name).equals(name));
         }
     }
 

@@ -95,7 +95,8 @@ public final class EmptyStart {
     /** Asks again. Called periodically while {@link #isUndecided}; may block. */
     void poll(RaftPort raft) {
         FounderGuard founderGuard = raft.recipientCheck().founderGuard();
-        if (!founderGuard.clusterExists()) {
+        // A voter of the first election does not time out: without its id, the winner may never get a majority again.
+        if (!founderGuard.clusterExists() || founderGuard.sawFirstElection()) {
             noClusterSeenAtNanos = System.nanoTime();
         }
         Verdict found = verdict;

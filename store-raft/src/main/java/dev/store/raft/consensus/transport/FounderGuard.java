@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * of candidates with an empty log. It stops blocking when the winner of such an election sends entries. That leader was
  * elected while this process was running, and only by members without a log, so an earlier data directory cannot have
  * acknowledged anything to it.
+ *
+ * <p>The winner can lose its leadership before its first entry reaches anyone. It is then the only member with a log,
+ * and only it can be elected. Its next vote request therefore opens the guard too.
  */
 public final class FounderGuard {
     private static final int MAX_CANDIDATES = 64;
@@ -64,6 +67,17 @@ public final class FounderGuard {
         return clusterExists;
     }
 
+    /** Whether a candidate with an empty log has asked this process for a vote, so that the cluster may need this founder. */
+    public synchronized boolean sawFirstElection() {
+        return !emptyCandidates.isEmpty();
+    }
+
+    /** Whether a candidate's log ends in the term in which that candidate asked this process for a vote with an empty log. */
+    synchronized boolean isFromFirstElection(RequestVoteRequestProto vote) {
+        return emptyCandidates.getOrDefault(vote.getServerRequest().getRequestorId(), -1L)
+                == vote.getCandidateLastEntry().getTerm();
+    }
+
     /** Why a message from another member is refused; null if it is admitted. */
     @Nullable
     String refusal(RaftRpcRequestProto header, Object message) {
@@ -87,8 +101,9 @@ public final class FounderGuard {
             }
             return !clusterExists;
         }
-        if (message instanceof AppendEntriesRequestProto append
-                && emptyCandidates.getOrDefault(header.getRequestorId(), -1L) == append.getLeaderTerm()) {
+        if ((message instanceof AppendEntriesRequestProto append
+                        && emptyCandidates.getOrDefault(header.getRequestorId(), -1L) == append.getLeaderTerm())
+                || (message instanceof RequestVoteRequestProto vote && isFromFirstElection(vote))) {
             closed = false;
             return true;
         }

@@ -35,7 +35,7 @@ public final class RecipientCheck implements ServerInterceptor {
     private final RaftPeerId self;
     private final ByteString id;
     private final ByteString name;
-    private final FounderGuard founderAuthorizer = new FounderGuard();
+    private final FounderGuard founderGuard = new FounderGuard();
     /** Since when a leader has been trying to add this node under its bare name; 0 if none is. */
     private volatile long addedByNameSince;
 
@@ -58,7 +58,7 @@ public final class RecipientCheck implements ServerInterceptor {
     }
 
     public FounderGuard founderGuard() {
-        return founderAuthorizer;
+        return founderGuard;
     }
 
     @Override
@@ -101,16 +101,17 @@ public final class RecipientCheck implements ServerInterceptor {
         if (request != null && !calledById) {
             calledById = true;
         }
-        String undecided = request == null ? null : founderAuthorizer.refusal(request, message);
+        String undecided = request == null ? null : founderGuard.refusal(request, message);
         if (undecided != null) {
             return undecided;
         }
         // Two members with empty logs may found a cluster. But a candidate with a log must get its votes from members
         // that still have theirs. Ratis 3.3.0 would count this vote while the candidate knows no commit index, as after
-        // each start (LeaderElection.waitForResults).
+        // each start (LeaderElection.waitForResults). The exception is a log that began while this process was running.
         return message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0
                         && mayHaveLostEntries.getAsBoolean()
+                        && !founderGuard.isFromFirstElection(vote)
                 ? "member " + self
                         + " has an empty data directory, and does not vote until a leader has sent it the log"
                 : null;
