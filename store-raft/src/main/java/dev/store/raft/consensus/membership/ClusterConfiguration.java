@@ -1,6 +1,7 @@
 package dev.store.raft.consensus.membership;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +35,11 @@ record ClusterConfiguration(List<RaftPeer> voters, List<RaftPeer> learners) {
         return new ClusterConfiguration(
                 voters.stream().filter(peer -> !isSame(peer, gone)).toList(),
                 learners.stream().filter(peer -> !isSame(peer, gone)).toList());
+    }
+
+    /** The configuration with a successor in place of a member; empty if that member has already been replaced or removed. */
+    Optional<ClusterConfiguration> replacing(RaftPeer member, RaftPeer successor) {
+        return ids(all()).contains(member.getId()) ? Optional.of(without(member).with(successor)) : Optional.empty();
     }
 
     /** The members that are not in another configuration. */

@@ -81,7 +81,9 @@ final class Reconfiguration {
             return null;
         }
         ClusterConfiguration now = ClusterConfiguration.of(raft.division().getRaftConf());
-        return once(now, now.without(member).with(successor), "the new node did not respond or did not catch up", true);
+        return now.replacing(member, successor)
+                .map(next -> once(now, next, "the new node did not respond or did not catch up", true))
+                .orElse(null);
     }
 
     /**
