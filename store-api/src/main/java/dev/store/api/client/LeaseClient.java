@@ -93,7 +93,8 @@ public final class LeaseClient {
 
     /**
      * Renews an existing lease immediately, and then keeps it alive until it is revoked, released or lost. Fails with
-     * LEASE_NOT_FOUND if there is no such lease. Cancelling the future stops the keepalives.
+     * LEASE_NOT_FOUND if there is no such lease, and with PERMISSION_DENIED if the caller may not renew it. Cancelling the
+     * future stops the keepalives.
      */
     public CompletableFuture<Lease> keepAlive(long id) {
         RenewedLease lease = new RenewedLease(scope, id);

@@ -326,10 +326,29 @@ final class LeaseRenewer {
             inFlight.removeIf(batch -> batch.on() == from);
         } else if (from == stream) {
             if (cause.code() == ErrorCode.PERMISSION_DENIED) {
+                failFirstRenewals(from, cause);
                 sendLast(oldestOn(from));
             }
             lost(from, cause);
             inFlight.removeIf(batch -> batch.on() == from);
+        }
+    }
+
+    /**
+     * Fails the denied leases that were never renewed, because their caller is waiting. The others are retried while they live, in case
+     * the permission returns. With several messages in flight, the client cannot tell which one was denied.
+     */
+    private void failFirstRenewals(KeepAliveStream from, StoreException denial) {
+        List<Batch> sent = inFlight.stream().filter(batch -> batch.on() == from).toList();
+        if (sent.size() != 1) {
+            return;
+        }
+        for (List<RenewedLease> leases : sent.get(0).leases().values()) {
+            for (RenewedLease lease : leases) {
+                if (lease.ttlNanos() == 0 && kept.remove(lease)) {
+                    lease.lose(denial);
+                }
+            }
         }
     }
 

@@ -229,6 +229,20 @@ class KeepAliveTest {
     }
 
     @Test
+    void keepingAliveAnotherCallersLeaseFailsAtTheFirstDenial() {
+        long id = client.leases().grant(Duration.ofSeconds(60)).join().id();
+        first.deny(id);
+        second.deny(id);
+
+        StoreException denial = GrpcErrors.fromGrpc(
+                catchThrowable(() -> client.leases().keepAlive(id).join()));
+
+        assertThat(denial.code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
+        assertThat(denial).hasMessageNotContaining("may have expired");
+        assertThat(first.messages().size() + second.messages().size()).isEqualTo(1);
+    }
+
+    @Test
     void closingALeaseRevokesItAndTheLastOneClosesTheStream() throws Exception {
         Lease lease = client.leases().open(Duration.ofSeconds(3)).join();
         first.await(() -> first.messages().size() >= 1);
