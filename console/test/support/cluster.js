@@ -3,7 +3,8 @@ import { execFile, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-const STORE = fileURLToPath(new URL("../../../store-dist/target/store/bin/store", import.meta.url));
+const HOME = process.env.STORE_TEST_HOME ?? fileURLToPath(new URL("../../../store-dist/target/store", import.meta.url));
+const STORE = `${HOME}/bin/store`;
 
 /** The address of node 1, 2 or 3. */
 export function endpoint(node = 1) {

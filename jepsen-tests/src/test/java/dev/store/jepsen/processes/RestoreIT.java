@@ -117,10 +117,10 @@ class RestoreIT {
             cluster.node("n3").kill();
 
             String rescue = directory.resolve("rescue.store").toString();
-            StoreCommand.Result plain = store.run("snapshot", "save", rescue);
+            StoreCommand.Result plain = store.run("snapshot", "save", rescue, "--timeout", "5s");
             assertThat(plain.exitCode()).as(plain.output()).isEqualTo(3);
             assertThat(plain.output()).contains("--stale");
-            BackupIT.run(store, "snapshot", "save", rescue, "--stale");
+            BackupIT.run(store, "snapshot", "save", rescue, "--stale", "--timeout", "10s");
             cluster.node("n1").kill();
             restoreFirst(cluster, store, rescue);
 

@@ -15,6 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 /** Background clients that continuously put new keys, and record which writes were acknowledged. */
 final class Writers {
     private static final int WRITERS = 3;
+    /** At a higher rate, the writes would take most of the CPU time from the nodes that are restarting. */
+    private static final long PAUSE_NANOS = 30_000_000;
 
     final Set<String> acknowledged = new ConcurrentSkipListSet<>();
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -73,7 +75,7 @@ final class Writers {
             }
             long took = System.nanoTime() - start;
             longestNanos.accumulateAndGet(took, Math::max);
-            LockSupport.parkNanos(10_000_000);
+            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link SmallHeap} in a JVM with a small heap. */
-@Tag("long")
+@Tag("full")
 class SmallHeapTest {
     @TempDir
     Path directory;
