@@ -66,7 +66,7 @@ public final class AppliedMarkerFile implements AutoCloseable {
 
     private static int checksum(ByteBuffer marker) {
         CRC32C checksum = new CRC32C();
-        checksum.update(marker.array(), 0, POSITION_BYTES);
+        checksum.update(marker.slice(0, POSITION_BYTES));
         return (int) checksum.getValue();
     }
 

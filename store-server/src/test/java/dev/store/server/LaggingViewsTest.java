@@ -1,4 +1,4 @@
-package dev.store.server.compat.xds.gateway;
+package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,6 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.XdsGrpc;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.StoreServer;
 import dev.store.server.compat.xds.ScriptedClient;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.v3.Node;
