@@ -2,7 +2,7 @@ package dev.store.jepsen.processes;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Ports;
@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,11 +51,17 @@ final class Patroni implements AutoCloseable {
         return running.printed();
     }
 
+    /**
+     * Waits until the health check of a role passes. The role in Patroni's status is not enough: during bootstrap it is
+     * {@code master} before Patroni has written the leader key.
+     */
     void awaitRole(String role) {
         Await.until(
                 Await.TIMEOUT,
                 "the role " + role + ": " + running.output(),
-                () -> status("role").equals(role) && status("state").equals("running"));
+                () -> get("/" + role).isPresent()
+                        && status("role").equals(role)
+                        && status("state").equals("running"));
     }
 
     /** Waits until Patroni has had responses from Store for five more seconds. */
@@ -65,16 +72,22 @@ final class Patroni implements AutoCloseable {
 
     /** Returns a field of Patroni's status; empty while Patroni is unreachable. */
     String status(String field) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + restPort + "/patroni"))
+        return get("/patroni")
+                .map(body -> JsonParser.parseString(body).getAsJsonObject().get(field))
+                .map(JsonElement::getAsString)
+                .orElse("");
+    }
+
+    /** Returns the body of a response from Patroni's REST API; empty unless the status is 200. */
+    private Optional<String> get(String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + restPort + path))
                 .timeout(CALL)
                 .build();
         try {
-            JsonObject status = JsonParser.parseString(
-                            http.send(request, BodyHandlers.ofString()).body())
-                    .getAsJsonObject();
-            return status.has(field) ? status.get(field).getAsString() : "";
+            HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+            return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
         } catch (IOException e) {
-            return "";
+            return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);

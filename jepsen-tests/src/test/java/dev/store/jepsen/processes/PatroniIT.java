@@ -60,10 +60,10 @@ class PatroniIT {
                 Patroni byEtcd = new Patroni(directory, "shop", "pg1", etcdOverTls(cluster));
                 Patroni byConsul = new Patroni(directory, "demo", "p1", consulOverTls(cluster))) {
             byEtcd.awaitRole("master");
+            assertThat(leaderKey(cluster)).isEqualTo("pg1");
             byConsul.awaitRole("master");
 
             awaitPassing(cluster, "primary", "demo/p1 " + byConsul.postgresPort() + " [db, master, primary]");
-            assertThat(leaderKey(cluster)).isEqualTo("pg1");
             assertThat(byEtcd.list()).containsPattern("pg1 .*Leader");
             assertThat(byConsul.list()).containsPattern("p1 .*Leader");
         }
@@ -93,8 +93,7 @@ class PatroniIT {
         first.kill();
         try (Patroni patroni = new Patroni(directory, "shop", "pg1", store)) {
             patroni.awaitRole("master");
-            Await.until(
-                    Await.TIMEOUT, "the leader key", () -> leaderKey(cluster).equals("pg1"));
+            assertThat(leaderKey(cluster)).isEqualTo("pg1");
             first.start();
             cluster.awaitReady(Await.TIMEOUT);
 
