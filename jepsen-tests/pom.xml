@@ -81,8 +81,8 @@
           <!-- These tests mostly wait. The test harness names its resources after its process id, so two JVMs do not collide. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
-            <!-- Separate port ranges, so that one JVM cannot take the port of a node that the other is about to restart. -->
-            <jepsen.ports>${surefire.forkNumber}2000-${surefire.forkNumber}9999</jepsen.ports>
+            <!-- Selects the JVM's port range. The sign is needed for the same reason as in test.fork. -->
+            <jepsen.fork>+${surefire.forkNumber}</jepsen.fork>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -1,4 +1,4 @@
-import { freeAddresses, startEnvoy } from "./support/envoy.js";
+import { proxyAddresses, startEnvoy } from "./support/envoy.js";
 import {
     base64,
     button,
@@ -253,7 +253,7 @@ test("a real Envoy is shown with its warning, and with the versions that it acce
     await services.publish(POLICY);
     await open("services", { tab: "proxies" });
     await expect(page.getByText("store xds bootstrap")).toBeVisible();
-    const [listen, inbound, app] = await freeAddresses(3);
+    const [listen, inbound, app] = proxyAddresses(3);
     const node = `envoy-${namespace}`;
     const stop = await startEnvoy(
         { namespace, node, listen, serves: "shop", inbound: [inbound], apps: [app] },

@@ -2,20 +2,15 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { createServer } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { call } from "./cluster.js";
 
 const ENVOY = join(process.env.STORE_PEERS ?? join(homedir(), ".cache/store-peers"), "envoy/bin/envoy");
 
-/** Returns distinct loopback addresses whose ports are free. */
-export async function freeAddresses(count) {
-    const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-    await Promise.all(servers.map((server) => once(server, "listening")));
-    const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
-    await Promise.all(servers.map((server) => once(server.close(), "close")));
-    return addresses;
+/** Returns loopback addresses just above the cluster's ports. An outgoing connection could take an ephemeral port. */
+export function proxyAddresses(count) {
+    return Array.from({ length: count }, (_, i) => `127.0.0.1:${Number(process.env.STORE_TEST_PORT) + 50 + i}`);
 }
 
 /** Starts an Envoy with the administrator's token, and returns the function that stops it. `edit` changes its bootstrap. */

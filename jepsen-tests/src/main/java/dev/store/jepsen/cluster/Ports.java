@@ -1,8 +1,6 @@
 package dev.store.jepsen.cluster;
 
 import dev.store.api.internal.FreePorts;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -10,24 +8,28 @@ import java.util.concurrent.ThreadLocalRandom;
  * when it restarts. The property {@code jepsen.ports} sets another range, such as {@code 28000-28999}.
  */
 public final class Ports {
-    private static final String[] RANGE =
-            System.getProperty("jepsen.ports", "12000-31999").split("-", 2);
-    private static final int FIRST = Integer.parseInt(RANGE[0]);
-    private static final int LAST = Integer.parseInt(RANGE[1]);
-    private static final int TRIES = 1_000;
-    private static final Set<Integer> TAKEN = new HashSet<>();
+    private static final PortRange RANGE = configuredRange();
 
     private Ports() {}
 
-    /** Returns a port that is free now and that this JVM has not returned before. */
-    public static synchronized int free() {
-        for (int i = 0; i < TRIES; i++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, LAST + 1);
-            if (!TAKEN.contains(port) && FreePorts.isFree(port)) {
-                TAKEN.add(port);
-                return port;
-            }
+    /** Allocates a port that is free now. */
+    public static int free() {
+        return freeBlock(1);
+    }
+
+    /** Allocates consecutive ports that are free now, and returns the first. */
+    static int freeBlock(int count) {
+        return RANGE.take(count, FreePorts::isFree);
+    }
+
+    private static PortRange configuredRange() {
+        int offset = ThreadLocalRandom.current().nextInt();
+        String range = System.getProperty("jepsen.ports");
+        if (range != null) {
+            String[] bounds = range.split("-", 2);
+            return new PortRange(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1]), offset);
         }
-        throw new HarnessException("no free port from " + FIRST + " to " + LAST + " after " + TRIES + " attempts");
+        Integer fork = Integer.getInteger("jepsen.fork");
+        return fork == null ? new PortRange(PortRange.FIRST, PortRange.LAST, offset) : PortRange.ofFork(fork, offset);
     }
 }

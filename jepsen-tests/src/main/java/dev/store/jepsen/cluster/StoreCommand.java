@@ -1,6 +1,5 @@
 package dev.store.jepsen.cluster;
 
-import dev.store.api.internal.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,16 +101,6 @@ public final class StoreCommand {
 
     /** Finds 30 consecutive free ports, ten for each node of a three-node local cluster, and returns the first. */
     public static int freeBasePort() {
-        for (int i = 0; i < 1_000; i++) {
-            int base = Ports.free();
-            boolean free = true;
-            for (int port = base; free && port < base + 30; port++) {
-                free = FreePorts.isFree(port);
-            }
-            if (free) {
-                return base;
-            }
-        }
-        throw new HarnessException("cannot find 30 consecutive free ports");
+        return Ports.freeBlock(30);
     }
 }

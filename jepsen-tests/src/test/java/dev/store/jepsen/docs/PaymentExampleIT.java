@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PaymentExampleIT {
     private static final String PAGE = "docs/guides/payment-example.md";
     private static final Pattern PORT = Pattern.compile("\\b18\\d{3}\\b");
-    private static final int CLUSTER_PORTS = 30;
 
     private final int basePort = StoreCommand.freeBasePort();
     private final Map<String, String> ports = new HashMap<>();
@@ -74,15 +72,8 @@ class PaymentExampleIT {
 
     private String withFreePorts(String line) {
         return PORT.matcher(line)
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), written -> Integer.toString(freePort())))
+                .replaceAll(port -> ports.computeIfAbsent(port.group(), written -> Integer.toString(Ports.free())))
                 .replace("cluster start", "cluster start --base-port " + basePort);
-    }
-
-    private int freePort() {
-        return IntStream.generate(Ports::free)
-                .filter(port -> port < basePort || port >= basePort + CLUSTER_PORTS)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** A PATH on which the page's servers exit with its shell, even if the shell is killed. */
