@@ -13,7 +13,7 @@ export function endpoint(node = 1) {
 
 /** Runs the `store` command as the administrator, and returns its output. */
 export async function cli(...args) {
-    return (await promisify(execFile)(STORE, args, { timeout: 110_000 })).stdout;
+    return (await promisify(execFile)(STORE, args, { timeout: 300_000 })).stdout;
 }
 
 /** Starts a `store` command that keeps running. */

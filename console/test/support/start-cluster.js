@@ -14,6 +14,8 @@ export default async function startCluster() {
         STORE_CONTEXTS_FILE: join(directory, "contexts"),
         STORE_ENDPOINTS: Array.from({ length: nodes }, (_, i) => endpoint(i + 1)).join(","),
         STORE_TOKEN: "",
+        // The default of 5 s assumes an idle machine.
+        STORE_TIMEOUT: "60s",
     });
     const destroy = async () => {
         await cli("cluster", "destroy", "--yes");

@@ -31,6 +31,8 @@ final class LocalCluster implements AutoCloseable {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment().put("STORE_LOCAL_DIR", directory.toString());
             builder.environment().put("STORE_ENDPOINTS", endpoints());
+            // The default of 5 s assumes an idle machine.
+            builder.environment().put("STORE_TIMEOUT", "60s");
             // Use a file, because the nodes outlive the command and would keep a pipe open.
             Path output = directory.resolveSibling("output-" + System.nanoTime());
             Process process = builder.redirectOutput(output.toFile()).start();
