@@ -32,6 +32,8 @@ releases() { find /usr/lib/store/releases -mindepth 1 -maxdepth 1 | wc -l; }
 
 # Minimal Debian images tell dpkg to skip man pages.
 rm -f /etc/dpkg/dpkg.cfg.d/*
+# Otherwise each run of dpkg would index all man pages of the machine.
+rm -f /var/lib/man-db/auto-update
 package=$(echo /input/store_*.deb)
 prints 'systemctl enable --now store' dpkg -i "$package"
 prints /usr/sbin/nologin getent passwd store

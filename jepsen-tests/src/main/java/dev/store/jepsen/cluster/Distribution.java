@@ -159,9 +159,23 @@ public record Distribution(Path home) {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** Memory flags that let three nodes fit on a laptop. */
+    /**
+     * Memory flags that let three nodes fit on a laptop. As in {@code bin/store}, the initial sizes, huge pages and a
+     * fixed address for the class archive save CPU time at start-up. A JVM that lacks one of these options ignores it.
+     */
     private static final List<String> SMALL = List.of(
-            "-Xms32m", "-Xmx256m", "-XX:MaxDirectMemorySize=128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+            "-Xms128m",
+            "-Xmn40m",
+            "-Xmx256m",
+            "-XX:MetaspaceSize=96m",
+            "-XX:MaxDirectMemorySize=128m",
+            "-XX:+UseSerialGC",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UseTransparentHugePages",
+            "-Xlog:pagesize=off",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=0");
 
     /** Matches the line of {@code bin/store} that sets a server's default memory flags. */
     private static final Pattern FLAGS = Pattern.compile("^ *memory=\\((-X.+)\\)$", Pattern.MULTILINE);
