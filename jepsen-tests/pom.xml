@@ -80,8 +80,8 @@
         <configuration>
           <!-- These tests mostly wait. The test harness names its resources after its process id, so two JVMs do not collide. -->
           <forkCount>2</forkCount>
-          <!-- The long tests of the docs and packages start early, so that both JVMs finish at about the same time. -->
-          <runOrder>alphabetical</runOrder>
+          <!-- The short differential tests come last, so that both JVMs finish at about the same time. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <!-- Selects the JVM's port range. The sign is needed for the same reason as in test.fork. -->
             <jepsen.fork>+${surefire.forkNumber}</jepsen.fork>

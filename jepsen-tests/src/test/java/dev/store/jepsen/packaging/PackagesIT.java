@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class PackagesIT {
     Path directory;
 
     @Test
+    @Tag("long")
     void theTarballRunsReadOnlyAsAnOrdinaryUserOnARuntimeWithoutCompiler() {
         run("tarball.sh", distribution.tarball());
     }
@@ -41,6 +43,7 @@ class PackagesIT {
     }
 
     @Test
+    @Tag("long")
     void theStepsOfTheDockerfileGiveANodeThatRunsOnAReadOnlyRoot() {
         run("image.sh", distribution.tarball());
     }
