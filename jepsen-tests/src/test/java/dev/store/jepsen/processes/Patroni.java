@@ -128,6 +128,7 @@ final class Patroni implements AutoCloseable {
                 name: %7$s
                 restapi: {listen: "127.0.0.1:%1$d", connect_address: "127.0.0.1:%1$d"}
                 %2$s
+                watchdog: {mode: "off"}
                 bootstrap:
                   dcs: {ttl: 20, loop_wait: 1, retry_timeout: 5}
                   initdb: [encoding: UTF8, no-sync]
