@@ -30,6 +30,11 @@
     <property name="id" value="packageInfo"/>
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
   </module>
+  <!-- A settings record that gains a component keeps its released constructor, however long that is. -->
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="ParameterNumber"/>
+    <property name="files" value="[\\/]server[\\/]settings[\\/]\w+Settings\.java$"/>
+  </module>
 
   <module name="TreeWalker">
     <module name="MethodLength">

@@ -38,6 +38,11 @@ public record NodeSettings(String name, Path data, Duration shutdownTimeout, boo
             "true",
             "Once the node is ready, send a few dozen health checks and empty log entries, so that the first writes are fast.");
 
+    /** The released form without {@code warmUp}, which gets its default. */
+    public NodeSettings(String name, Path data, Duration shutdownTimeout) {
+        this(name, data, shutdownTimeout, true);
+    }
+
     NodeSettings(SettingValues values) {
         this(values.get(NAME), values.get(DATA), values.get(SHUTDOWN_TIMEOUT), values.get(WARM_UP));
     }

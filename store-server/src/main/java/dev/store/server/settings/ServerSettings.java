@@ -47,6 +47,45 @@ public record ServerSettings(
             TracingSettings.SECTION,
             LogSettings.SECTION));
 
+    /** The released form without {@code console} and {@code consul}, which get their defaults. */
+    public ServerSettings(
+            NodeSettings node,
+            ClientSettings client,
+            HttpSettings http,
+            DnsSettings dns,
+            RaftSettings raft,
+            TlsSettings tls,
+            ClusterSettings cluster,
+            SnapshotSettings snapshot,
+            HistorySettings history,
+            LimitsSettings limits,
+            PeerSettings peer,
+            ChecksSettings checks,
+            AccessSettings access,
+            AuditSettings audit,
+            TracingSettings tracing,
+            LogSettings log) {
+        this(
+                node,
+                client,
+                http,
+                new ConsoleSettings(true),
+                dns,
+                new ConsulSettings(Optional.empty()),
+                raft,
+                tls,
+                cluster,
+                snapshot,
+                history,
+                limits,
+                peer,
+                checks,
+                access,
+                audit,
+                tracing,
+                log);
+    }
+
     ServerSettings(SettingValues values) {
         this(
                 new NodeSettings(values),
