@@ -169,7 +169,7 @@
         <configuration>
           <oldVersion>
             <file>
-              <path>${project.basedir}/src/test/released/c3596341.jar</path>
+              <path>${project.basedir}/src/test/released/6bd8500a.jar</path>
             </file>
           </oldVersion>
           <newVersion>
@@ -180,8 +180,6 @@
           <parameter>
             <excludes>
               <exclude>dev.store.api.v1</exclude>
-              <!-- Implicitly public, but nested in a package-private interface, so no program could use it. -->
-              <exclude>dev.store.api.client.Proof$Taker</exclude>
             </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>

@@ -144,7 +144,7 @@
         <configuration>
           <oldVersion>
             <file>
-              <path>${project.basedir}/src/test/released/c3596341.jar</path>
+              <path>${project.basedir}/src/test/released/6bd8500a.jar</path>
             </file>
           </oldVersion>
           <newVersion>

@@ -43,6 +43,9 @@ class ReleasedCommandsTest {
         // Callers of Store.run construct these.
         for (Class<?> argument : List.of(Context.class, Terminal.class)) {
             Stream.of(argument.getConstructors()).forEach(constructor -> lines.add(constructor.toGenericString()));
+            Stream.of(argument.getMethods())
+                    .filter(method -> method.getDeclaringClass() == argument)
+                    .forEach(method -> lines.add(method.toGenericString()));
         }
         if (System.getProperty("released.record") != null) {
             Set<String> all = new TreeSet<>(lines);

@@ -36,6 +36,9 @@ class ReleasedProtosTest {
             dev.store.api.v1.LocksGrpc.getServiceDescriptor(),
             dev.store.api.v1.AccessGrpc.getServiceDescriptor(),
             dev.store.api.v1.TrafficGrpc.getServiceDescriptor(),
+            dev.store.api.v1.EventsGrpc.getServiceDescriptor(),
+            dev.store.api.v1.GatewayGrpc.getServiceDescriptor(),
+            dev.store.api.v1.NamespacesGrpc.getServiceDescriptor(),
             dev.store.api.v1.XdsGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
@@ -44,6 +47,8 @@ class ReleasedProtosTest {
             dev.store.server.compat.etcd.v3.LockGrpc.getServiceDescriptor(),
             dev.store.server.compat.etcd.v3.ElectionGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.ConfigPeerGrpc.getServiceDescriptor(),
+            dev.store.server.core.peer.v1.ForwardingGrpc.getServiceDescriptor(),
+            dev.store.server.core.peer.v1.MaintenancePeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.MemberGrpc.getServiceDescriptor());
     private static final List<FileDescriptor> STORED = List.of(
             Command.getDescriptor().getFile(),

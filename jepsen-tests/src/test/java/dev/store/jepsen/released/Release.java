@@ -38,7 +38,7 @@ record Release(Path directory) {
 
     /** The released commits, whose command output must also stay compatible. */
     static Stream<Release> promised() {
-        return Stream.of("f19ef70", "c3596341").map(Release::shared).map(Release::new);
+        return Stream.of("f19ef70", "c3596341", "6bd8500a").map(Release::shared).map(Release::new);
     }
 
     /** A file that all releases share. */
