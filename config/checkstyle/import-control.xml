@@ -28,18 +28,19 @@
       <!-- The only code that uses Ratis. No subpackage imports one that is listed above it. -->
       <allow pkg="org.apache.ratis"/>
       <subpackage name="replication" strategyOnMismatch="allowed">
+        <disallow pkg="dev.store.raft.consensus.health"/>
         <disallow pkg="dev.store.raft.consensus.membership"/>
       </subpackage>
       <subpackage name="(snapshot|proposal|read|transport)" regex="true" strategyOnMismatch="allowed">
-        <disallow pkg="dev\.store\.raft\.consensus\.(membership|replication)" regex="true"/>
+        <disallow pkg="dev\.store\.raft\.consensus\.(health|membership|replication)" regex="true"/>
       </subpackage>
       <subpackage name="(leadership|log)" regex="true" strategyOnMismatch="allowed">
         <disallow regex="true"
-            pkg="dev\.store\.raft\.consensus\.(membership|replication|snapshot|proposal|read|transport)"/>
+            pkg="dev\.store\.raft\.consensus\.(health|membership|replication|snapshot|proposal|read|transport)"/>
       </subpackage>
       <subpackage name="(datadir|internals)" regex="true" strategyOnMismatch="allowed">
         <disallow regex="true"
-            pkg="dev\.store\.raft\.consensus\.(membership|replication|snapshot|proposal|read|transport|leadership|log)"/>
+            pkg="dev\.store\.raft\.consensus\.(health|membership|replication|snapshot|proposal|read|transport|leadership|log)"/>
       </subpackage>
     </subpackage>
     <subpackage name="keyspace" strategyOnMismatch="allowed">

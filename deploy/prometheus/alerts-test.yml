@@ -259,6 +259,25 @@ tests:
             exp_annotations:
               summary: "n2 does not keep up"
               description: "The member knows a leader, but has not applied all committed entries. Its disk or CPU may be too slow."
+  - name: StoreMemberFault
+    interval: 15s
+    input_series:
+      - series: 'store_member_fault{job="store",instance="n1",cause="disk_stalled"}'
+        values: '0x20 1x20'
+      - series: 'store_member_fault{job="store",instance="n2",cause="disk_stalled"}'
+        values: '0x26 1 0x20'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: StoreMemberFault
+        exp_alerts:
+          - exp_labels:
+              cause: disk_stalled
+              instance: n1
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "n1 has a fault: disk_stalled"
+              description: "`store status` has the details. Compare store_raft_sync_seconds and store_peer_round_trip_seconds between the members."
   - name: StoreManyElections
     interval: 1m
     input_series:
@@ -307,7 +326,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "n1 has only 512MiB of disk left"
-              description: "Below 256 MiB on the leader, puts fail. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
+              description: "Below 256 MiB on most members, puts fail. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
   - name: StoreMemoryShort
     interval: 1m
     input_series:

@@ -53,6 +53,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not keep up"
           description: "The member knows a leader, but has not applied all committed entries. Its disk or CPU may be too slow."
+      # On a slow disk, the cause changes back and forth between disk_slow and disk_stalled.
+      - alert: StoreMemberFault
+        expr: avg_over_time(store_member_fault[2m]) > 0.3
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a fault: {{ $labels.cause }}"
+          description: "`store status` has the details. Compare store_raft_sync_seconds and store_peer_round_trip_seconds between the members."
       - alert: StoreManyElections
         expr: max by (job) (changes(store_raft_term[15m])) > 3
         for: 1m
@@ -76,7 +85,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk left"
-          description: "Below 256 MiB on the leader, puts fail. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
+          description: "Below 256 MiB on most members, puts fail. Enlarge the disk, or delete keys, then `store compact REVISION --physical`."
       - alert: StoreMemoryShort
         expr: store_memory_held_bytes / store_memory_max_bytes > 0.8
         for: 10m

@@ -26,6 +26,9 @@ const PROBLEMS = [
     { pattern: /^NOT ENCRYPTED:/, title: "Connections are not encrypted" },
     { pattern: /^catching up/, title: "Still catching up", command: "store member list" },
     { pattern: /^clock/, title: "The clocks differ", command: "date -u" },
+    { pattern: /^disk: a sync has not/, title: "The disk hangs", command: "store status" },
+    { pattern: /^disk: a sync takes/, title: "The disk is slow", command: "store status" },
+    { pattern: /^network:/, title: "The network has a fault", command: "store status" },
     { pattern: /^disk/, title: "Disk space is low", command: "store status" },
     {
         pattern: /certificate|revocation list|^tls\./,

@@ -1,9 +1,12 @@
 package dev.store.raft;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.StateHashes;
@@ -62,4 +65,9 @@ public interface MemberCalls {
 
     /** Any member: returns the rolling state hashes at recently applied indexes. */
     CompletableFuture<StateHashes> stateHashes();
+
+    /** Any member: records the caller's health report, and returns its own. Members of older versions have none. */
+    default CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
+        return CompletableFuture.failedFuture(new StoreException(ErrorCode.UNIMPLEMENTED, "no health report"));
+    }
 }

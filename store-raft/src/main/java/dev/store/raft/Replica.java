@@ -39,6 +39,16 @@ public interface Replica extends AutoCloseable {
      */
     ReplicaInfo info();
 
+    /** This member's progress, compared with that of the other members. */
+    default ReplicaHealth health() {
+        return ReplicaHealth.UNKNOWN;
+    }
+
+    /** Whether the cluster makes progress without this member, so that its subscribers should move to another. */
+    default boolean isLeftBehind() {
+        return false;
+    }
+
     /** The current Raft term, for response headers. Cheaper than {@link #info()}. */
     long term();
 

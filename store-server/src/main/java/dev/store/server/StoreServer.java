@@ -13,6 +13,7 @@ import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.grpc.ReadinessInterceptor;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServerReflectionServices;
+import dev.store.server.core.grpc.SubscriptionInterceptor;
 import dev.store.server.core.health.HealthMonitor;
 import dev.store.server.core.health.HealthProbes;
 import dev.store.server.core.http.AllowedHosts;
@@ -107,6 +108,7 @@ public final class StoreServer implements AutoCloseable {
                         settings.limits().requestBytes(),
                         authorizer)
                 .check(new ReadinessInterceptor(replica::info))
+                .check(new SubscriptionInterceptor(replica::isLeftBehind))
                 .checkMembers(members.guard());
         NodeTls tls = members.tls();
         if (tls != null) {
@@ -171,6 +173,7 @@ public final class StoreServer implements AutoCloseable {
                 new AutoCompaction(replica, settings.history(), System::nanoTime, System::currentTimeMillis);
         LeaderLossDetector leaderLoss = new LeaderLossDetector(
                 () -> replica.info().leader() != null,
+                replica::isLeftBehind,
                 System::nanoTime,
                 cause -> modules.forEach(module -> module.onLeaderLost(cause)));
         threads.every(Duration.ofMillis(250), "health", health::check);

@@ -7,6 +7,7 @@ import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.datadir.DiskSpace;
+import dev.store.raft.consensus.health.ProgressMonitor;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.membership.VoterStatus;
@@ -21,6 +22,7 @@ import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.RenewLeases;
@@ -47,6 +49,7 @@ final class LocalMember implements MemberCalls {
 
     private final Proposer proposer;
     private final DiskSpace disk;
+    private final ProgressMonitor progress;
     private final ReadIndex readIndex;
     private final Leadership leadership;
     private final KeyspaceHolder holder;
@@ -61,6 +64,7 @@ final class LocalMember implements MemberCalls {
     LocalMember(Dependencies dependencies) {
         this.proposer = dependencies.proposer();
         this.disk = dependencies.disk();
+        this.progress = dependencies.progress();
         this.readIndex = dependencies.readIndex();
         this.leadership = dependencies.leadership();
         this.holder = dependencies.holder();
@@ -81,6 +85,7 @@ final class LocalMember implements MemberCalls {
     record Dependencies(
             Proposer proposer,
             DiskSpace disk,
+            ProgressMonitor progress,
             ReadIndex readIndex,
             Leadership leadership,
             KeyspaceHolder holder,
@@ -194,7 +199,14 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name) {
-        return leadership.leading() ? logged(membership.transfer(name), asker, "transferred leadership") : notLeader();
+        if (!leadership.leading()) {
+            return notLeader();
+        }
+        CompletableFuture<String> transfer = membership.transfer(name);
+        CompletableFuture<String> reported = progress.reportedLeader()
+                .thenCompose(leader ->
+                        name.isEmpty() || name.equals(leader) ? CompletableFuture.completedFuture(leader) : transfer);
+        return logged(transfer.applyToEither(reported, leader -> leader), asker, "transferred leadership");
     }
 
     /**
@@ -234,6 +246,11 @@ final class LocalMember implements MemberCalls {
             return CompletableFuture.failedFuture(e);
         }
         return CompletableFuture.completedFuture(hashes.build());
+    }
+
+    @Override
+    public CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
+        return CompletableFuture.completedFuture(progress.exchange(caller));
     }
 
     private static boolean sameNamespace(LeaseState lease, String namespace) {

@@ -7,6 +7,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaHealth;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link Replica} on Apache Ratis. */
@@ -73,6 +75,16 @@ public final class RatisReplica implements Replica {
     @Override
     public ReplicaInfo info() {
         return core.status().info();
+    }
+
+    @Override
+    public ReplicaHealth health() {
+        return core.progress().health();
+    }
+
+    @Override
+    public boolean isLeftBehind() {
+        return core.progress().isLeftBehind();
     }
 
     @Override
@@ -125,10 +137,22 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
-        CompletableFuture<Void> checked = check.apply(command);
-        return checked == null
-                ? proposeAdmitted(command, atMost)
-                : checked.thenCompose(done -> proposeAdmitted(command, atMost));
+        return unlessRefused(true, () -> {
+            CompletableFuture<Void> checked = check.apply(command);
+            return checked == null
+                    ? proposeAdmitted(command, atMost)
+                    : checked.thenCompose(done -> proposeAdmitted(command, atMost));
+        });
+    }
+
+    /** Fails at once if a request would only time out here, so that the client has time to try another member. */
+    private <T> CompletableFuture<T> unlessRefused(boolean needsDisk, Supplier<CompletableFuture<T>> request) {
+        StoreException refusal = core.progress().refusal(needsDisk);
+        return refusal == null ? request.get() : CompletableFuture.failedFuture(refusal);
+    }
+
+    private <T> CompletableFuture<T> callLeader(Duration wait, Function<MemberCalls, CompletableFuture<T>> call) {
+        return unlessRefused(false, () -> core.leader().call(wait, call));
     }
 
     private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {
@@ -167,7 +191,7 @@ public final class RatisReplica implements Replica {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Void> fresh = options.getConsistency() == ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
                 ? CompletableFuture.completedFuture(null)
-                : core.linearizableReads().await(timeout);
+                : unlessRefused(true, () -> core.linearizableReads().await(timeout));
         return options.getAtLeastRevision() == 0
                 ? fresh
                 : fresh.thenCompose(done -> core.applied().awaitRevision(options.getAtLeastRevision(), left(deadline)));
@@ -183,12 +207,12 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        return keepAlives.keepAlive(namespace, leaseIds);
+        return unlessRefused(false, () -> keepAlives.keepAlive(namespace, leaseIds));
     }
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        return core.leader().call(timeout, member -> member.timeToLive(namespace, leaseId));
+        return callLeader(timeout, member -> member.timeToLive(namespace, leaseId));
     }
 
     @Override
@@ -214,7 +238,7 @@ public final class RatisReplica implements Replica {
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change, Duration atMost) {
         Duration longest = shorter(timeout.multipliedBy(3), atMost);
-        return core.leader().call(longest, member -> member.changeMembership(change));
+        return callLeader(longest, member -> member.changeMembership(change));
     }
 
     @Override
@@ -224,7 +248,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
-        return core.leader().call(shorter(timeout, atMost), member -> member.transferLeadership(asker, name));
+        return callLeader(shorter(timeout, atMost), member -> member.transferLeadership(asker, name));
     }
 
     @Override

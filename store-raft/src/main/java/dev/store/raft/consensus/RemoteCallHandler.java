@@ -7,6 +7,7 @@ import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.StateHashes;
@@ -80,5 +81,10 @@ final class RemoteCallHandler implements MemberCalls {
     @Override
     public CompletableFuture<StateHashes> stateHashes() {
         return local.stateHashes();
+    }
+
+    @Override
+    public CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
+        return local.exchangeHealth(caller);
     }
 }

@@ -1,10 +1,10 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.NamedThreads;
-import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.DiskSpace;
+import dev.store.raft.consensus.health.ProgressMonitor;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.LeaderRouter;
 import dev.store.raft.consensus.leadership.Leadership;
@@ -35,11 +35,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
@@ -50,7 +47,6 @@ import org.slf4j.LoggerFactory;
 /** Creates and wires the components of a running replica, and shuts them down in the right order. */
 final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCore.class);
-    private static final Duration HANDOVER = Duration.ofSeconds(3);
     private static final Duration RAFT_CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
     private final ReplicaOptions options;
@@ -75,6 +71,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final Membership membership;
     private final CaughtUpMembers caughtUpMembers;
     private final MembershipUpkeep upkeep;
+    private final LeaderHandover handover;
+    private final ProgressMonitor progress;
     private final ReplicaStatus status;
     private final LocalMember local;
     private final LeaderRouter leader;
@@ -85,7 +83,6 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean failed = new AtomicBoolean();
-    private final AtomicBoolean handedOver = new AtomicBoolean();
 
     static ReplicaCore start(ReplicaOptions options, ReplicaDependencies dependencies) {
         DataDirectory dataDirectory = DataDirectory.open(options, dependencies.clock());
@@ -138,9 +135,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.membership = new Membership(
                 raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);
         this.caughtUpMembers = new CaughtUpMembers(raft::division, appenders);
-        ReplicaStatus.Dependencies statusDependencies =
-                new ReplicaStatus.Dependencies(raft, leadership, holder, applied, machine, snapshots, disk);
-        this.status = new ReplicaStatus(options, dependencies.version(), statusDependencies);
+        RaftObserver observer = new RaftObserver(raft, voters);
+        this.handover = new LeaderHandover(name, leadership, membership, observer, threads.leaderMonitor());
+        this.progress = newProgressMonitor();
+        this.status = newStatus();
         this.upkeep = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
         this.local = newLocalMember(voters);
         this.leader = new LeaderRouter(raft::division, leadership, local, raft.endpoints(), timer);
@@ -150,10 +148,13 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 timer,
                 LinearizableReads.OVERTAKEN_AFTER);
         this.housekeeping = new Housekeeping(this, threads.background());
-        RaftObserver observer = new RaftObserver(raft, voters);
         this.failureDetector = new LeaderFailureDetector(
                 observer, observer::refusesConnections, options.timings().electionMin());
-        this.periodicWork = new PeriodicWork(new PeriodicWork.Dependencies(
+        this.periodicWork = newPeriodicWork();
+    }
+
+    private PeriodicWork newPeriodicWork() {
+        return new PeriodicWork(new PeriodicWork.Dependencies(
                 leadership,
                 this::stillLeads,
                 dependencies.leases(),
@@ -163,10 +164,30 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 failureDetector));
     }
 
+    private ProgressMonitor newProgressMonitor() {
+        return new ProgressMonitor(new ProgressMonitor.Dependencies(
+                raft,
+                appenders,
+                applied,
+                disk,
+                () -> status.info().ready(),
+                machine::forceVote,
+                handover::transfer,
+                handover::campaign));
+    }
+
+    private ReplicaStatus newStatus() {
+        return new ReplicaStatus(
+                options,
+                dependencies.version(),
+                new ReplicaStatus.Dependencies(raft, leadership, holder, applied, machine, snapshots, disk, progress));
+    }
+
     private LocalMember newLocalMember(VoterStatus voters) {
         return new LocalMember(new LocalMember.Dependencies(
                 proposer,
                 disk,
+                progress,
                 readIndex,
                 leadership,
                 holder,
@@ -202,6 +223,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private void start() throws IOException {
         upkeep.beforeStart();
         raft.start();
+        progress.start(threads.timer());
         upkeep.start();
         housekeeping.checkLogReachesState();
         proposer.start();
@@ -343,6 +365,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return holder;
     }
 
+    ProgressMonitor progress() {
+        return progress;
+    }
+
     ReplicaStatus status() {
         return status;
     }
@@ -389,7 +415,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        handOver(HANDOVER);
+        handOver(LeaderHandover.TIMEOUT);
         proposer.close();
         watches.hub().close();
         threads.stopPeriodicWork();
@@ -423,29 +449,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return !closer.isAlive();
     }
 
-    /**
-     * Transfers leadership, so that the other members need not wait for an election timeout. It is tried only once,
-     * because a second attempt after a failure would only repeat the wait.
-     */
     void handOver(Duration timeout) {
-        if (!leadership.leading() || !membership.hasOtherVoters() || !handedOver.compareAndSet(false, true)) {
-            return;
-        }
-        String name = options.self().name();
-        long longestMs = Math.min(timeout.toMillis(), HANDOVER.toMillis());
-        try {
-            String leader = membership.transfer("").get(longestMs, TimeUnit.MILLISECONDS);
-            LOG.info("leadership transferred: member={} leader={}", name, leader);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn(
-                    "leadership transfer failed: member={} reason=\"{}\"",
-                    name,
-                    e instanceof TimeoutException
-                            ? "timed out after " + longestMs + " ms"
-                            : ReplicaException.describe(e.getCause()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        handover.beforeShutdown(timeout);
     }
 
     private static void closeQuietly(AutoCloseable part) {

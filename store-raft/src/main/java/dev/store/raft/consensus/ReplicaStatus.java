@@ -11,6 +11,7 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.DiskSpace;
 import dev.store.raft.consensus.datadir.RaftIds;
+import dev.store.raft.consensus.health.ProgressMonitor;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.OwnMembership;
 import dev.store.raft.consensus.read.AppliedIndex;
@@ -46,6 +47,7 @@ final class ReplicaStatus {
     private final AppliedIndex applied;
     private final SnapshotStore snapshots;
     private final DiskSpace disk;
+    private final ProgressMonitor progress;
     private final Path logDirectory;
     private final long startedAt = System.nanoTime();
     private final Readiness readiness = new Readiness();
@@ -66,6 +68,7 @@ final class ReplicaStatus {
         this.machine = dependencies.machine();
         this.snapshots = dependencies.snapshots();
         this.disk = dependencies.disk();
+        this.progress = dependencies.progress();
         this.logDirectory = DataDirectory.logDirectory(options);
     }
 
@@ -77,7 +80,8 @@ final class ReplicaStatus {
             AppliedIndex applied,
             StoreStateMachine machine,
             SnapshotStore snapshots,
-            DiskSpace disk) {}
+            DiskSpace disk,
+            ProgressMonitor progress) {}
 
     /** Measures the size of the log. Disk access may hang, so status requests use the last measurement. */
     void measure() {
@@ -115,8 +119,8 @@ final class ReplicaStatus {
                 leading ? self : other,
                 applied.revision(),
                 applied.index(),
-                division.getRaftLog().getLastCommittedIndex(),
-                admitted && keepsUp && (leading || other != null),
+                Math.max(division.getRaftLog().getLastCommittedIndex(), progress.committedElsewhere()),
+                admitted && keepsUp && progress.keepsUp() && (leading || other != null),
                 members(division));
     }
 
@@ -138,6 +142,7 @@ final class ReplicaStatus {
                 .setLog(log(info, stats.appliedIndex()))
                 .setWatches(watches)
                 .setUptimeSeconds((System.nanoTime() - startedAt) / 1_000_000_000L)
+                .addAllProblems(progress.problems())
                 .addAllProblems(problems(info))
                 .addAllProblems(disk.problems());
         return holder.with(keyspace -> response.setStorage(storage(keyspace, stats))
@@ -177,11 +182,11 @@ final class ReplicaStatus {
                 .build();
     }
 
-    private static List<String> problems(ReplicaInfo info) {
+    private List<String> problems(ReplicaInfo info) {
         List<String> problems = new ArrayList<>();
         if (info.leader() == null) {
             problems.add("no leader is known");
-        } else if (!info.ready()) {
+        } else if (!info.ready() && (progress.keepsUp() || info.appliedIndex() < info.committedIndex())) {
             problems.add("catching up: applied " + info.appliedIndex() + " of " + info.committedIndex());
         }
         return problems;

@@ -1,5 +1,6 @@
 package dev.store.raft.consensus.transport;
 
+import dev.store.raft.consensus.log.DiskTimer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -10,17 +11,22 @@ import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.RatisMetrics;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * A Ratis metrics registry that discards everything. Ratis' own metrics are never read: Store's metrics are measured by
+ * A Ratis metrics registry that keeps only the timers of the log writer. Store's other metrics are measured by
  * the components that know their meaning. Ratis' default implementation keeps the samples of each timer in a skip list,
  * and each log entry passes several timers.
  *
  * <p>It is public because Ratis finds it through {@link java.util.ServiceLoader}.
  */
 public final class NoRatisMetrics extends MetricRegistries {
+    private static final String TASK_TIMER_SUFFIX =
+            SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME.replace("%s", "");
     private static final LongCounter COUNTER = new NoOpCounter();
     private static final Timekeeper TIMER = () -> {
         long start = System.nanoTime();
@@ -29,7 +35,21 @@ public final class NoRatisMetrics extends MetricRegistries {
 
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo info) {
-        return new Registry(info);
+        return new Registry(info, new DiskTimer(System::nanoTime), new DiskTimer(System::nanoTime));
+    }
+
+    /** The timer of a log's syncs. */
+    public static DiskTimer syncs(RaftLog log) {
+        return registry(log).syncs();
+    }
+
+    /** The timer of everything that a log's writer thread does: writes, syncs, new segments and truncations. */
+    public static DiskTimer tasks(RaftLog log) {
+        return registry(log).tasks();
+    }
+
+    private static Registry registry(RaftLog log) {
+        return (Registry) ((RatisMetrics) log.getRaftLogMetrics()).getRegistry();
     }
 
     @Override
@@ -77,11 +97,14 @@ public final class NoRatisMetrics extends MetricRegistries {
         return new UnsupportedOperationException("Ratis metrics are disabled (expected: no metrics reporter)");
     }
 
-    /** Accepts all metrics and stores none. */
-    private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
+    /** Accepts all metrics, and discards those that do not time the disk. */
+    private record Registry(MetricRegistryInfo info, DiskTimer syncs, DiskTimer tasks) implements RatisMetricRegistry {
         @Override
         public Timekeeper timer(String name) {
-            return TIMER;
+            if (name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)) {
+                return syncs;
+            }
+            return name.endsWith(TASK_TIMER_SUFFIX) ? tasks : TIMER;
         }
 
         @Override

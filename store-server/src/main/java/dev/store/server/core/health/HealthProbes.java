@@ -40,8 +40,11 @@ public final class HealthProbes implements HttpAdapter {
             if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
                 return HttpErrors.notAllowed(HttpMethod.GET);
             }
-            List<ProbeCheck> all =
-                    checks.apply(new ProbeState(replica.info(), health.isStopped(), replica.isDiskFull()));
+            List<ProbeCheck> all = checks.apply(new ProbeState(
+                    replica.info(),
+                    health.isStopped(),
+                    replica.isDiskFull(),
+                    replica.health().faults().keySet()));
             boolean passed = all.stream().allMatch(ProbeCheck::passed);
             return HttpResponse.of(
                     passed ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,

@@ -1,7 +1,9 @@
 package dev.store.server.core.health;
 
+import dev.store.raft.ReplicaHealth.Fault;
 import dev.store.raft.ReplicaInfo;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The state of a node at one moment, with the checks of each health probe.
@@ -9,8 +11,9 @@ import java.util.List;
  * @param info its Raft status
  * @param stopping whether it is shutting down
  * @param full whether its disk is full
+ * @param faults what keeps it from making progress
  */
-record ProbeState(ReplicaInfo info, boolean stopping, boolean full) {
+record ProbeState(ReplicaInfo info, boolean stopping, boolean full, Set<Fault> faults) {
     /**
      * The liveness checks. They do not depend on other members, because restarting this node would only delay the
      * recovery of a lost quorum.
@@ -35,14 +38,21 @@ record ProbeState(ReplicaInfo info, boolean stopping, boolean full) {
      * writes.
      */
     List<ProbeCheck> readiness() {
+        boolean stalled = !info.ready() && faults.contains(Fault.DISK_STALLED);
+        boolean cutOff = faults.contains(Fault.LEADER_UNREACHABLE);
         return List.of(
                 ProbeCheck.of("running", !stopping, "the node is stopping"),
                 ProbeCheck.of("member", !info.waitsToJoin(), "the node is waiting to be added to a cluster"),
-                ProbeCheck.of("leader", info.leader() != null, "no leader is known"),
+                ProbeCheck.of(
+                        "leader",
+                        info.leader() != null && !cutOff,
+                        cutOff ? "the leader cannot be called" : "no leader is known"),
                 ProbeCheck.of(
                         "applied",
-                        info.ready() || info.leader() == null,
+                        info.ready() || info.leader() == null || cutOff,
                         "applied " + info.appliedIndex() + " of " + info.committedIndex() + " entries"),
-                new ProbeCheck("disk", true, full ? "the disk is full, and only deletes are accepted" : ""));
+                stalled
+                        ? new ProbeCheck("disk", false, "a sync does not complete")
+                        : new ProbeCheck("disk", true, full ? "the disk is full, and only deletes are accepted" : ""));
     }
 }

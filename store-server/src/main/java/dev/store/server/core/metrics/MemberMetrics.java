@@ -6,9 +6,11 @@ import dev.store.api.v1.MemoryShare;
 import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.StorageFigures;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaHealth;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.watch.WatchStats;
 import dev.store.server.core.grpc.NodeStatusReporter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -37,6 +39,7 @@ final class MemberMetrics implements MetricsSource {
         metrics.gauge("store_problems", "Number of problems that `store status` reports.", status.getProblemsCount());
         cluster(metrics, status, info);
         log(metrics, status.getLog());
+        health(metrics, replica.health());
         storage(metrics, status.getStorage());
         memory(metrics, status.getMemoryList());
         watches(metrics, replica.watchHub().stats());
@@ -80,6 +83,45 @@ final class MemberMetrics implements MetricsSource {
                 "store_snapshot_timestamp_seconds",
                 "When the newest snapshot was taken; 0 if there is none.",
                 log.getSnapshotAtMs() / 1e3);
+    }
+
+    private static void health(MetricsCollector metrics, ReplicaHealth health) {
+        for (ReplicaHealth.Fault fault : ReplicaHealth.Fault.values()) {
+            metrics.gauge(
+                    "store_member_fault",
+                    "Whether this member has a fault of its disk or network, by cause.",
+                    health.faults().containsKey(fault),
+                    "cause",
+                    fault.name().toLowerCase(Locale.ROOT));
+        }
+        health.roundTrips()
+                .forEach((peer, time) -> metrics.gauge(
+                        "store_peer_round_trip_seconds",
+                        "Duration of the last health call to each member that responds.",
+                        time.toNanos() / 1e9,
+                        "peer",
+                        peer));
+        health.followerLag()
+                .forEach((peer, entries) -> metrics.gauge(
+                        "store_raft_follower_lag_entries",
+                        "Committed entries that a member has not acknowledged. Only the leader exports it.",
+                        entries,
+                        "peer",
+                        peer));
+        ReplicaHealth.Syncs syncs = health.syncs();
+        long[] counts = syncs.counts().stream().mapToLong(Long::longValue).toArray();
+        double[] ends = new double[counts.length];
+        Arrays.setAll(ends, i -> i == counts.length - 1 ? Double.POSITIVE_INFINITY : (1 << i) / 1e3);
+        metrics.histogram(
+                "store_raft_sync_seconds",
+                "Duration of the log's syncs.",
+                ends,
+                counts,
+                syncs.total().toNanos() / 1e9);
+        metrics.gauge(
+                "store_raft_sync_pending_seconds",
+                "How long the log's current disk operation has been running.",
+                syncs.pending().toMillis() / 1e3);
     }
 
     private static void storage(MetricsCollector metrics, StorageFigures storage) {

@@ -8,6 +8,7 @@ import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.StateHashes;
@@ -137,5 +138,10 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     @Override
     public void stateHashes(StateHashesRequest request, StreamObserver<StateHashes> call) {
         UnaryResponses.respond(call, calls::stateHashes);
+    }
+
+    @Override
+    public void exchangeHealth(HealthReport request, StreamObserver<HealthReport> call) {
+        UnaryResponses.respond(call, () -> calls.exchangeHealth(request));
     }
 }

@@ -15,6 +15,7 @@ import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.StateHashes;
@@ -174,6 +175,11 @@ final class RemoteMember implements MemberCalls {
         return reading(
                 within(timeouts.statusTimeout()).stateHashes(StateHashesRequest.getDefaultInstance()),
                 Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
+        return reading(within(timeouts.readTimeout()).exchangeHealth(caller), Function.identity());
     }
 
     private MemberGrpc.MemberFutureStub within(Duration timeout) {

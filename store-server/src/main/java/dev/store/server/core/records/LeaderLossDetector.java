@@ -2,6 +2,7 @@ package dev.store.server.core.records;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.grpc.SubscriptionInterceptor;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -12,11 +13,14 @@ import java.util.function.LongSupplier;
  * a leader, and subscribers here would receive no updates, so they are made to reconnect elsewhere. New streams are
  * still accepted, and last for the same period, because stale data is better than none while the whole cluster has no
  * leader.
+ *
+ * <p>If this member knows that the others make progress without it, the streams are closed at once.
  */
 public final class LeaderLossDetector implements Runnable {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final BooleanSupplier hearsLeader;
+    private final BooleanSupplier leftBehind;
     private final LongSupplier nanoClock;
     private final Consumer<StoreException> end;
     private long heardNanos;
@@ -24,8 +28,13 @@ public final class LeaderLossDetector implements Runnable {
     /**
      * @param end closes all streams with an error
      */
-    public LeaderLossDetector(BooleanSupplier hearsLeader, LongSupplier nanoClock, Consumer<StoreException> end) {
+    public LeaderLossDetector(
+            BooleanSupplier hearsLeader,
+            BooleanSupplier leftBehind,
+            LongSupplier nanoClock,
+            Consumer<StoreException> end) {
         this.hearsLeader = hearsLeader;
+        this.leftBehind = leftBehind;
         this.nanoClock = nanoClock;
         this.end = end;
         this.heardNanos = nanoClock.getAsLong();
@@ -35,7 +44,9 @@ public final class LeaderLossDetector implements Runnable {
     @Override
     public void run() {
         long now = nanoClock.getAsLong();
-        if (hearsLeader.getAsBoolean()) {
+        if (leftBehind.getAsBoolean()) {
+            end.accept(SubscriptionInterceptor.leftBehind());
+        } else if (hearsLeader.getAsBoolean()) {
             heardNanos = now;
         } else if (now - heardNanos >= TIMEOUT.toNanos()) {
             heardNanos = now;

@@ -3,6 +3,7 @@ package dev.store.server.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.MemberRole;
+import dev.store.raft.ReplicaHealth.Fault;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.testing.OneNode;
@@ -12,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,7 @@ class HealthProbesTest extends OneNode {
 
     @Test
     void aMemberThatKeepsUpIsReady() {
-        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), false, false);
+        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), false, false, Set.of());
 
         livesAndHasStarted(state);
         assertThat(failures(state.readiness())).isEmpty();
@@ -48,16 +50,16 @@ class HealthProbesTest extends OneNode {
     /** Restarting this member would not bring the others back. */
     @Test
     void withoutALeaderAMemberIsNotReadyButLives() {
-        ProbeState state = new ProbeState(info(null, 40, false, VOTER), false, false);
+        ProbeState state = new ProbeState(info(null, 40, false, VOTER), false, false, Set.of());
 
         livesAndHasStarted(state);
         assertThat(failures(state.readiness())).containsExactly("no leader is known");
-        livesAndHasStarted(new ProbeState(info(null, -1, false, VOTER), false, false));
+        livesAndHasStarted(new ProbeState(info(null, -1, false, VOTER), false, false, Set.of()));
     }
 
     @Test
     void aNodeThatWaitsToBeAddedIsNotReadyButLives() {
-        ProbeState state = new ProbeState(info(null, -1, false, ADDED), false, false);
+        ProbeState state = new ProbeState(info(null, -1, false, ADDED), false, false, Set.of());
 
         livesAndHasStarted(state);
         assertThat(failures(state.readiness())).contains("the node is waiting to be added to a cluster");
@@ -65,7 +67,7 @@ class HealthProbesTest extends OneNode {
 
     @Test
     void aMemberThatIsReceivingItsStateIsStillStarting() {
-        ProbeState state = new ProbeState(info("n2", -1, false, VOTER), false, false);
+        ProbeState state = new ProbeState(info("n2", -1, false, VOTER), false, false, Set.of());
 
         assertThat(failures(state.liveness())).isEmpty();
         assertThat(failures(state.startup())).containsExactly("the state is being received from another member");
@@ -75,7 +77,7 @@ class HealthProbesTest extends OneNode {
     /** The disks of all members fill up together, so otherwise no client could reach a member to delete data. */
     @Test
     void aMemberWhoseDiskIsFullIsReadyAndSaysSo() {
-        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), false, true);
+        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), false, true, Set.of());
 
         livesAndHasStarted(state);
         assertThat(failures(state.readiness())).isEmpty();
@@ -85,7 +87,7 @@ class HealthProbesTest extends OneNode {
 
     @Test
     void aNodeThatStopsIsNotReadyButLives() {
-        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), true, false);
+        ProbeState state = new ProbeState(info("n2", 40, true, VOTER), true, false, Set.of());
 
         livesAndHasStarted(state);
         assertThat(failures(state.readiness())).containsExactly("the node is stopping");
@@ -93,7 +95,7 @@ class HealthProbesTest extends OneNode {
 
     @Test
     void failuresAreListedInKubernetesFormat() {
-        ProbeState state = new ProbeState(info(null, 40, false, VOTER), false, false);
+        ProbeState state = new ProbeState(info(null, 40, false, VOTER), false, false, Set.of());
 
         assertThat(HealthProbes.text("readyz", state.readiness(), false)).isEqualTo("""
                         [+]running ok
@@ -119,5 +121,18 @@ class HealthProbesTest extends OneNode {
     private HttpResponse<String> get(String path) throws Exception {
         URI address = URI.create("http://" + node().clientEndpoint() + path);
         return HttpClient.newHttpClient().send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString());
+    }
+
+    @Test
+    void readinessNamesAStalledDiskAndALeaderThatCannotBeCalled() {
+        ProbeState state = new ProbeState(
+                info("n2", 40, false, VOTER), false, false, Set.of(Fault.DISK_STALLED, Fault.LEADER_UNREACHABLE));
+
+        livesAndHasStarted(state);
+        assertThat(state.readiness())
+                .filteredOn(check -> !check.passed())
+                .extracting(ProbeCheck::line)
+                .containsExactly(
+                        "[-]leader failed: the leader cannot be called", "[-]disk failed: a sync does not complete");
     }
 }

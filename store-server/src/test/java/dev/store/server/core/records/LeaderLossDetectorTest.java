@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 /** Tests that streams are closed after a member loses contact with the leader. */
 class LeaderLossDetectorTest {
     private final AtomicBoolean leader = new AtomicBoolean(true);
+    private final AtomicBoolean leftBehind = new AtomicBoolean();
     private final AtomicLong nanos = new AtomicLong(-5);
     private final List<StoreException> ended = new ArrayList<>();
-    private final LeaderLossDetector detector = new LeaderLossDetector(leader::get, nanos::get, ended::add);
+    private final LeaderLossDetector detector =
+            new LeaderLossDetector(leader::get, leftBehind::get, nanos::get, ended::add);
 
     private void seconds(int count) {
         for (int i = 0; i < count; i++) {
@@ -45,5 +47,15 @@ class LeaderLossDetectorTest {
         assertThat(ended).hasSize(1);
         seconds(1);
         assertThat(ended).hasSize(2);
+    }
+
+    @Test
+    void streamsCloseAtOnceOnAMemberThatHearsTheLeaderButIsLeftBehind() {
+        leftBehind.set(true);
+        seconds(1);
+        leftBehind.set(false);
+        seconds(20);
+
+        assertThat(ended).extracting(StoreException::code).containsExactly(ErrorCode.NOT_READY);
     }
 }

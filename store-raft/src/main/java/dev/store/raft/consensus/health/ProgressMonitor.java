@@ -1,0 +1,233 @@
+package dev.store.raft.consensus.health;
+
+import dev.store.api.error.StoreException;
+import dev.store.raft.AlignedTimer;
+import dev.store.raft.ReplicaHealth;
+import dev.store.raft.consensus.datadir.DiskSpace;
+import dev.store.raft.consensus.datadir.RaftIds;
+import dev.store.raft.consensus.leadership.Quorum;
+import dev.store.raft.consensus.read.AppliedIndex;
+import dev.store.raft.consensus.replication.Appenders;
+import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.v1.HealthReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a member's health check once a second: it exchanges reports with the other members, diagnoses this member, and
+ * replaces an unfit leader (ADR 0036).
+ *
+ * <p>Nothing here waits for the disk, or takes Ratis' server lock or log lock. A thread that waits for a hung disk may
+ * hold either.
+ */
+public final class ProgressMonitor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressMonitor.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    private final Dependencies member;
+    private final RaftPort raft;
+    private final HealthExchange exchange;
+    private final Failover failover;
+
+    /** Null until the log is open. */
+    private volatile @Nullable DiskLatency disk;
+
+    /** The highest index that another member had applied at each of the last checks, the newest first. */
+    private volatile List<Long> appliedElsewhere = List.of(-1L);
+
+    private volatile SelfDiagnosis diagnosis = SelfDiagnosis.HEALTHY;
+    private volatile CompletableFuture<String> reportedLeader = new CompletableFuture<>();
+
+    /** Used only by the checking thread. */
+    private long noContactChecks;
+
+    /**
+     * The member's components. The last two must not block.
+     *
+     * @param sync syncs something on the log's disk
+     * @param transfer starts a transfer of leadership to a named member
+     * @param campaign starts an election, unless the given term has ended
+     */
+    public record Dependencies(
+            RaftPort raft,
+            Appenders appenders,
+            AppliedIndex applied,
+            DiskSpace space,
+            BooleanSupplier ready,
+            Runnable sync,
+            Consumer<String> transfer,
+            LongConsumer campaign) {}
+
+    public ProgressMonitor(Dependencies member) {
+        this.member = member;
+        this.raft = member.raft();
+        this.exchange = new HealthExchange(raft.endpoints());
+        this.failover = new Failover(member.transfer(), member.campaign());
+    }
+
+    /** Starts the checks, after Ratis has started. */
+    public void start(ScheduledExecutorService timer) {
+        disk = new DiskLatency(raft.division().getRaftLog(), member.sync());
+        AlignedTimer.repeat(timer, PERIOD, () -> {
+            try {
+                check();
+            } catch (RuntimeException e) {
+                if (!timer.isShutdown()) {
+                    LOG.warn("the health check failed", e);
+                }
+            }
+        });
+    }
+
+    private void check() {
+        List<HealthReport> others = exchange.reports();
+        long highest =
+                others.stream().mapToLong(HealthReport::getAppliedIndex).max().orElse(-1);
+        appliedElsewhere = Stream.concat(Stream.of(highest), appliedElsewhere.stream())
+                .limit(ClusterHealth.LEFT_BEHIND_CHECKS)
+                .toList();
+        HealthReport own = report();
+        ClusterHealth cluster =
+                new ClusterHealth(own, others, Quorum.of(raft.division().getRaftConf()));
+        diagnose(cluster);
+        failover.check(cluster);
+        if (own.getChecksBehind() > 1 || noContactChecks > 1) {
+            disk().probe();
+        }
+        cluster.leaderOfOthers().filter(leader -> !leader.equals(raft.id())).ifPresent(leader -> {
+            CompletableFuture<String> waiting = reportedLeader;
+            reportedLeader = new CompletableFuture<>();
+            waiting.complete(RaftIds.name(leader));
+        });
+        exchange.send(own, raft.members());
+    }
+
+    private void diagnose(ClusterHealth cluster) {
+        noContactChecks = SelfDiagnosis.lacksLeader(cluster) ? noContactChecks + 1 : 0;
+        List<String> oneWay = exchange.peers().entrySet().stream()
+                .filter(peer -> peer.getValue().oneWayChecks() >= SelfDiagnosis.NO_CONTACT_CHECKS)
+                .map(peer -> RaftIds.name(peer.getKey()))
+                .sorted()
+                .toList();
+        SelfDiagnosis next = SelfDiagnosis.of(cluster, noContactChecks, oneWay);
+        if (!next.faults().keySet().equals(diagnosis.faults().keySet())) {
+            String name = RaftIds.name(raft.id());
+            next.faults().values().forEach(text -> LOG.warn("member {}: {}", name, text));
+            if (next.faults().isEmpty()) {
+                LOG.info("member {}: the disk and the network work normally again", name);
+            }
+        }
+        diagnosis = next;
+    }
+
+    private HealthReport report() {
+        RaftServer.Division division = raft.division();
+        long applied = member.applied().index();
+        HealthReport.Builder report = disk().report()
+                .setMember(raft.id())
+                .setTerm(division.getInfo().getCurrentTerm())
+                .setLeader(Objects.toString(division.getInfo().getLeaderId(), ""))
+                .setSyncedIndex(division.getRaftLog().getFlushIndex())
+                .setAppliedIndex(applied)
+                .setChecksBehind((int) appliedElsewhere.stream()
+                        .filter(index -> index > applied)
+                        .count())
+                .setDiskShort(member.space().isNearlyFull())
+                .setResigned(failover.hasResigned());
+        exchange.peers().forEach((id, peer) -> {
+            if (peer.responds()) {
+                report.putRoundTripMs(id, peer.shortestRoundTripMillis());
+            }
+        });
+        return report.setReady(!report.getLeader().isEmpty() && member.ready().getAsBoolean())
+                .build();
+    }
+
+    private DiskLatency disk() {
+        return Objects.requireNonNull(disk, "the monitor has not started");
+    }
+
+    /** Records another member's report, and returns this member's. */
+    public HealthReport exchange(HealthReport caller) {
+        exchange.received(caller);
+        return report();
+    }
+
+    /** Whether the comparison with the other members allows this member to be ready. */
+    public boolean keepsUp() {
+        return !diagnosis.unready();
+    }
+
+    /** Whether the cluster makes progress without this member, so that its subscribers should move. */
+    public boolean isLeftBehind() {
+        return diagnosis.leftBehind();
+    }
+
+    /** An index that is known to be committed. Ratis' own commit index never exceeds what this member has synced. */
+    public long committedElsewhere() {
+        return appliedElsewhere.get(0);
+    }
+
+    /** The messages for {@code store status}. */
+    public List<String> problems() {
+        return List.copyOf(diagnosis.faults().values());
+    }
+
+    /**
+     * The error for a request that would only time out here, and that another member can serve; otherwise null.
+     *
+     * @param needsDisk whether the request waits for this member to apply entries
+     */
+    public @Nullable StoreException refusal(boolean needsDisk) {
+        return diagnosis.refusal(needsDisk);
+    }
+
+    /**
+     * Completes with the next leader, other than this member, that another member reports. A former leader with a hung
+     * disk cannot store the new term, and so never learns of its successor from Raft.
+     */
+    public CompletableFuture<String> reportedLeader() {
+        return reportedLeader;
+    }
+
+    /** The faults and measurements, for probes and metrics. */
+    public ReplicaHealth health() {
+        Map<String, Duration> roundTrips = new TreeMap<>();
+        exchange.peers().forEach((id, peer) -> {
+            if (peer.responds()) {
+                roundTrips.put(RaftIds.name(id), peer.lastRoundTrip());
+            }
+        });
+        return new ReplicaHealth(diagnosis.faults(), disk().histogram(), roundTrips, followerLag());
+    }
+
+    private Map<String, Long> followerLag() {
+        RaftServer.Division division = raft.division();
+        Map<String, Long> lag = new TreeMap<>();
+        if (division.getInfo().isLeader()) {
+            long committed = division.getRaftLog().getLastCommittedIndex();
+            for (LogAppender appender : member.appenders().of(division.getRaftConf())) {
+                FollowerInfo follower = appender.getFollower();
+                long confirmed = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
+                lag.put(RaftIds.name(follower.getId()), Math.max(0, committed - confirmed));
+            }
+        }
+        return lag;
+    }
+}

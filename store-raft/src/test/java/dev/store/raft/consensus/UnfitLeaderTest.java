@@ -1,0 +1,44 @@
+package dev.store.raft.consensus;
+
+import static dev.store.raft.consensus.Cluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.MemberCalls;
+import dev.store.raft.ReplicaHealth;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the health check on real replicas. */
+class UnfitLeaderTest {
+
+    @Test
+    void writesResumeWhenOnlyTheLeadersClientPortIsBlocked(@TempDir Path directory) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
+            String blocked = cluster.leader();
+            String other = blocked.equals("n1") ? "n2" : "n1";
+            MemberCalls unreachable = UnreachableMember.member(new StoreException(ErrorCode.UNREACHABLE, "blocked"));
+            cluster.calls = (name, itself) -> name.equals(blocked) ? unreachable : itself;
+
+            cluster.putWithRetries(other, "key", "value");
+
+            await("the cause in the status", () -> Cluster.get(
+                            cluster.replica(other).localCalls().status())
+                    .getProblemsList()
+                    .toString()
+                    .contains("cannot call the client port of the running member " + blocked));
+            await(
+                    "the leader's view of both followers",
+                    () -> cluster.replica(cluster.leader())
+                                    .health()
+                                    .followerLag()
+                                    .size()
+                            == 2);
+            ReplicaHealth health = cluster.replica(other).health();
+            assertThat(health.roundTrips()).doesNotContainKey(blocked);
+            assertThat(health.syncs().total()).isPositive();
+        }
+    }
+}
