@@ -84,6 +84,11 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
+    /** Configures these nodes to found a cluster together, if they next start with empty data directories. */
+    public void configureAsFounders(List<Node> founders) {
+        configureMembers(nodes().stream().filter(founders::contains).toList(), founders);
+    }
+
     /** Creates and starts a cluster, and waits until it has a leader and all nodes have caught up. */
     public static Cluster start(int size, Map<String, String> settings) {
         return start(ClusterSpec.plain(size, settings));

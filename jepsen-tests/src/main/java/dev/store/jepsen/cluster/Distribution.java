@@ -183,20 +183,21 @@ public record Distribution(Path home) {
     /**
      * The command line that starts the server's main class. The caller appends the arguments.
      *
+     * @param jars the directory of the server's jars
      * @param productMemory whether to use the product's default memory flags instead of the reduced ones
      */
-    List<String> serverCommand(List<Path> patches, boolean productMemory) {
+    List<String> serverCommand(Path jars, List<Path> patches, boolean productMemory) {
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(productMemory ? productMemory() : SMALL);
         // Test nodes are too short-lived to benefit from the C2 compiler.
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(newerFlags());
-        if (patches.isEmpty()) {
-            // Patches change the class path, which invalidates the class archive.
+        if (patches.isEmpty() && jars.equals(lib())) {
+            // Any other class path invalidates the class archive.
             command.addAll(archiveFlags());
         }
         command.add("-cp");
-        command.add(classPath(patches));
+        command.add(classPath(patches, jars));
         command.add("dev.store.server.ServerMain");
         return command;
     }
@@ -268,13 +269,17 @@ public record Distribution(Path home) {
 
     /** The class path of a server: the given jars or directories, followed by the jars of the distribution. */
     public String classPath(List<Path> first) {
-        try (Stream<Path> jars = Files.list(lib())) {
+        return classPath(first, lib());
+    }
+
+    private static String classPath(List<Path> first, Path lib) {
+        try (Stream<Path> jars = Files.list(lib)) {
             Stream<String> rest =
                     jars.map(Path::toString).filter(jar -> jar.endsWith(".jar")).sorted();
             return Stream.concat(first.stream().map(Path::toString), rest)
                     .collect(Collectors.joining(java.io.File.pathSeparator));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot list " + lib(), e);
+            throw new UncheckedIOException("cannot list " + lib, e);
         }
     }
 }

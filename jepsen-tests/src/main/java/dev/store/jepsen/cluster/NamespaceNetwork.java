@@ -1,5 +1,9 @@
 package dev.store.jepsen.cluster;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,8 +21,12 @@ import java.util.regex.Pattern;
  * Neither side is notified of a drop, whereas a rejecting route would return an error immediately.
  */
 public final class NamespaceNetwork implements Network {
-    private static final int CLIENT_PORT = 7400;
-    private static final int RAFT_PORT = 7401;
+    /** The client port of every node. */
+    public static final int CLIENT_PORT = 7400;
+    /** The Raft port of every node. */
+    public static final int RAFT_PORT = 7401;
+
+    private static final int BLOCKED_AFTER_MILLIS = 300;
     private static final String HARNESS_HOST_PART = "254";
     private static final Pattern DROPPED = Pattern.compile("dropped (\\d+)");
     private static final AtomicInteger NUMBERS = new AtomicInteger();
@@ -146,6 +154,19 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
+    /** Drops all packets to one port of a node, as a wrong firewall rule does, and confirms that a connection times out. */
+    public void block(Node node, int port) {
+        filter(node, "egress", PacketDropProgram.toPort(port));
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host(node), port), BLOCKED_AFTER_MILLIS);
+            throw new IneffectiveFaultException("port " + port + " of " + node + " is open: the fault had no effect");
+        } catch (SocketTimeoutException expected) {
+            // The port is blocked.
+        } catch (IOException e) {
+            throw new IneffectiveFaultException("port " + port + " of " + node + ": " + e + " (expected: a timeout)");
+        }
+    }
+
     /** Stops dropping packets. */
     public void heal() {
         for (String node : List.copyOf(hosts.keySet())) {
@@ -155,7 +176,7 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
-    /** The number of dropped packets that a node sent, or that proxies sent to it. */
+    /** The number of dropped packets that a node sent, that proxies sent to it, or that went to its blocked port. */
     public long dropped(Node node) {
         String shown = Shell.run("tc", "-s", "qdisc", "show", "dev", port(node.name()), "clsact");
         Matcher matcher = DROPPED.matcher(shown);

@@ -29,7 +29,9 @@ public final class Node implements AutoCloseable {
     private volatile @Nullable Process process;
     private volatile @Nullable NodeClient client;
     private volatile boolean paused;
+    private volatile boolean hidden;
     private volatile boolean productMemory;
+    private volatile Path jars;
 
     Node(
             Distribution distribution,
@@ -39,6 +41,7 @@ public final class Node implements AutoCloseable {
             NodeAddress address,
             FaultDevices devices) {
         this.distribution = distribution;
+        this.jars = distribution.lib();
         this.name = name;
         this.directory = directory;
         this.address = address;
@@ -114,7 +117,10 @@ public final class Node implements AutoCloseable {
 
     InetSocketAddress clientAddress() {
         NodeAddress now = address;
-        return new InetSocketAddress(now.host(), now.clientPort());
+        // A connection to an unresolved address fails at once.
+        return hidden
+                ? InetSocketAddress.createUnresolved(now.host(), now.clientPort())
+                : new InetSocketAddress(now.host(), now.clientPort());
     }
 
     FaultDevices devices() {
@@ -208,6 +214,11 @@ public final class Node implements AutoCloseable {
         productMemory = true;
     }
 
+    /** From the next start on, the node runs the server in this directory of jars, such as that of an earlier release. */
+    public void useJars(Path lib) {
+        jars = lib;
+    }
+
     /** Configures the node to wait until it is added to a cluster, when it next starts with an empty data directory. */
     public void configureToJoin() {
         settings.put("cluster.members", "");
@@ -216,6 +227,20 @@ public final class Node implements AutoCloseable {
 
     /** Starts the process without waiting for it to become ready. */
     public void start() {
+        launch(false);
+    }
+
+    /**
+     * Starts the process so that it still looks stopped to the workloads, until its next start. Other members reach it as usual.
+     *
+     * @return the only client that reaches the node, which the caller closes
+     */
+    public NodeClient startHidden() {
+        launch(true);
+        return new NodeClient(clientEndpoint(), TlsConfig.of(this));
+    }
+
+    private void launch(boolean hide) {
         if (isRunning()) {
             throw new HarnessException(name + " is already running");
         }
@@ -225,7 +250,8 @@ public final class Node implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to " + directory, e);
         }
-        List<String> command = distribution.serverCommand(devices.patches(), productMemory || devices.productMemory());
+        List<String> command =
+                distribution.serverCommand(jars, devices.patches(), productMemory || devices.productMemory());
         // This way, the temporary files of a killed process are deleted with the cluster.
         command.add(1, "-Djava.io.tmpdir=" + temporary());
         command.addAll(
@@ -235,6 +261,7 @@ public final class Node implements AutoCloseable {
         if (devices.shim() != null) {
             environment.putAll(devices.shim().environment());
         }
+        hidden = hide;
         process = ChildProcesses.start(command, directory, log().toFile(), environment);
         client = connect();
         paused = false;
@@ -242,7 +269,11 @@ public final class Node implements AutoCloseable {
 
     /** Opens a new client of this node, with TLS if the node uses it. */
     public NodeClient connect() {
-        return new NodeClient(clientEndpoint(), TlsConfig.of(this));
+        NodeClient opened = new NodeClient(clientEndpoint(), TlsConfig.of(this));
+        if (hidden) {
+            opened.close();
+        }
+        return opened;
     }
 
     /** Whether the process is alive, even if paused. */

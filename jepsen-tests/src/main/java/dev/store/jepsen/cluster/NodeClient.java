@@ -1,18 +1,27 @@
 package dev.store.jepsen.cluster;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.StringValue;
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.HashRequest;
 import dev.store.api.v1.HashResponse;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.MaintenanceGrpc;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.WatchGrpc;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -41,6 +50,16 @@ public final class NodeClient implements AutoCloseable {
 
     private static final ExecutorService CALLBACKS =
             Executors.newCachedThreadPool(new DefaultThreadFactory("node-answers", true));
+
+    /** The gRPC health check. The two wrappers have the same wire format as its messages. */
+    private static final MethodDescriptor<StringValue, Int32Value> HEALTH = MethodDescriptor.newBuilder(
+                    ProtoUtils.marshaller(StringValue.getDefaultInstance()),
+                    ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("grpc.health.v1.Health/Check")
+            .build();
+
+    private static final int SERVING = 1;
 
     private final ManagedChannel channel;
 
@@ -107,6 +126,23 @@ public final class NodeClient implements AutoCloseable {
     /** Maintenance calls with a deadline. */
     public MaintenanceGrpc.MaintenanceBlockingStub maintenance(Duration deadline) {
         return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Writes a key, and returns the revision. */
+    public long put(String key, ByteString value, Duration deadline) {
+        Put.Builder put = Put.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value);
+        return kv(deadline)
+                .put(PutRequest.newBuilder().setPut(put).build())
+                .getHeader()
+                .getRevision();
+    }
+
+    /** Whether the node tells load balancers that it is ready. */
+    public boolean isReady() {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(5, TimeUnit.SECONDS);
+        return ClientCalls.blockingUnaryCall(channel, HEALTH, options, StringValue.of("ready"))
+                        .getValue()
+                == SERVING;
     }
 
     /** The status that the node reports. */

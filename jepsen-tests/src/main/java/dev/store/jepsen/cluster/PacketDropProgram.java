@@ -74,6 +74,14 @@ final class PacketDropProgram {
         return program.finish(percent);
     }
 
+    /** Builds a program that drops all packets to a port. */
+    static String toPort(int port) {
+        PacketDropProgram program = new PacketDropProgram();
+        program.ipv4();
+        program.port(DESTINATION_PORT, List.of(port));
+        return program.finish(100);
+    }
+
     private void ipv4() {
         load(LOAD_HALF, ETHERNET_TYPE);
         jump(JUMP_EQUAL, IPV4, JumpTarget.NEXT, JumpTarget.PASS);

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Controls a library that is preloaded into a node ({@code LD_PRELOAD}) to shift its wall clock and to delay, fail or
+ * Controls a library that is preloaded into a node ({@code LD_PRELOAD}) to shift its wall clock and to delay, block, fail or
  * skip its {@code fsync} calls. Each run compiles the library from {@code shim.c}.
  */
 public final class Shim {
@@ -26,10 +26,11 @@ public final class Shim {
     private static final int DELAY = 16;
     private static final int ERRORS = 24;
     private static final int LIE = 32;
-    private static final int SHIFTED = 40;
-    private static final int DELAYED = 48;
-    private static final int FAILED = 56;
-    private static final int LIED = 64;
+    private static final int HANG = 40;
+    private static final int SHIFTED = 48;
+    private static final int DELAYED = 56;
+    private static final int FAILED = 64;
+    private static final int LIED = 72;
 
     private final Path library;
     private final Path control;
@@ -96,6 +97,11 @@ public final class Shim {
         fields.putLong(DELAY, by.toNanos());
     }
 
+    /** Blocks every sync until {@link #heal}. */
+    public void hangSyncs() {
+        fields.putLong(HANG, 1);
+    }
+
     /** Makes this many of the next syncs fail with EIO. */
     public void failSyncs(int times) {
         fields.putLong(ERRORS, times);
@@ -108,7 +114,7 @@ public final class Shim {
 
     /** Removes all faults. */
     public void heal() {
-        for (int field : new int[] {OFFSET, STROBE, DELAY, ERRORS, LIE}) {
+        for (int field : new int[] {OFFSET, STROBE, DELAY, ERRORS, LIE, HANG}) {
             fields.putLong(field, 0);
         }
     }
@@ -131,7 +137,7 @@ public final class Shim {
         return fields.getLong(SHIFTED);
     }
 
-    /** The number of delayed syncs. */
+    /** The number of delayed or blocked syncs. */
     public long delayed() {
         return fields.getLong(DELAYED);
     }

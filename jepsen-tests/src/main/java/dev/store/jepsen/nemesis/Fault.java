@@ -47,6 +47,12 @@ public enum Fault {
     CUT_FLAPPING(PartitionFaults::flapping, Capability.NAMESPACES),
     /** Drops a percentage of all packets between nodes. */
     LOSE_PACKETS(PartitionFaults::lossy, Capability.NAMESPACES),
+    /** Drops the packets to the leader's client port. */
+    BLOCK_CLIENT_PORT(BlockedPortFaults::leaderClientPort, Capability.NAMESPACES),
+    /** Drops the packets to the leader's Raft port. */
+    BLOCK_RAFT_PORT(BlockedPortFaults::leaderRaftPort, Capability.NAMESPACES),
+    /** Drops the packets to one of a follower's two ports. */
+    BLOCK_FOLLOWER_PORT(BlockedPortFaults::followerPort, Capability.NAMESPACES),
     /** Adds delay and jitter to all traffic between nodes. */
     SLOW_LINKS(ProxyFaults::slow, Capability.PROXIES),
     /** Limits the bandwidth of connections to the leader. */
@@ -71,6 +77,10 @@ public enum Fault {
     SLOW_SYNCS(ClockAndSyncFaults::slowSyncs, Capability.SHIMS),
     /** Makes one sync of a node fail. */
     FAIL_SYNC(ClockAndSyncFaults::failSync, Capability.SHIMS),
+    /** Blocks all syncs of the leader. */
+    HANG_LEADER_DISK(HungDiskFaults::leader, Capability.SHIMS),
+    /** Blocks all syncs of a follower. */
+    HANG_FOLLOWER_DISK(HungDiskFaults::follower, Capability.SHIMS),
     /** Fills the disk of one node for a few seconds. */
     FILL_DISK(DiskFaults::fill, Capability.DISKS),
     /** One node loses power. */
@@ -85,6 +95,10 @@ public enum Fault {
     ZERO_BLOCK(CorruptionFaults::zero),
     /** Truncates a file of one node. */
     TRUNCATE_FILE(CorruptionFaults::truncate),
+    /** Flips one bit in a table file of the running leader, and takes a backup from that node. */
+    DAMAGE_TABLE_FILE(DamagedFileFault::flipBit),
+    /** A majority returns with empty disks, and meets the members that still have the data. */
+    EMPTY_DISKS(EmptyDisksFault::returnEmpty),
     /** Moves a node's data directory, and restarts the node from the new path. */
     MOVE_FOLDER(RelocationFaults::directory),
     /** Changes the address of one node. */
@@ -127,8 +141,33 @@ public enum Fault {
     /** Whether nodes may shut themselves down after this fault, and stay down until the nemesis restarts them. */
     boolean mayStopNodes() {
         return switch (this) {
-            case FAIL_SYNC, FILL_DISK, TEAR_LOG, FLIP_BYTES, ZERO_BLOCK, TRUNCATE_FILE -> true;
+            case FAIL_SYNC, FILL_DISK, TEAR_LOG, FLIP_BYTES, ZERO_BLOCK, TRUNCATE_FILE, DAMAGE_TABLE_FILE -> true;
             default -> false;
+        };
+    }
+
+    /** Whether a majority stays healthy and connected throughout this fault, so that writes must keep succeeding. */
+    boolean leavesHealthyMajority() {
+        return switch (this) {
+            case KILL_MAJORITY,
+                    KILL_ALL,
+                    PAUSE_MAJORITY,
+                    PAUSE_ALL,
+                    POWER_LOSS_ALL,
+                    OLD_DISK,
+                    EMPTY_DISKS,
+                    CUT_RING,
+                    LOSE_PACKETS,
+                    SLOW_LINKS,
+                    RESET_LINKS,
+                    SLOW_SYNCS,
+                    OVERLAP_TWO,
+                    OVERLAP_THREE,
+                    RESEND_TO_STALLED_DISK,
+                    MOVE_ALL_ADDRESSES,
+                    COPY_ALL,
+                    RESTORE_SNAPSHOT -> false;
+            default -> true;
         };
     }
 

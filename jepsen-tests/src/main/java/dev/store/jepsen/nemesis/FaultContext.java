@@ -1,5 +1,6 @@
 package dev.store.jepsen.nemesis;
 
+import dev.store.jepsen.checker.LivenessChecker;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.Node;
@@ -20,6 +21,14 @@ import java.util.Random;
  */
 record FaultContext(Cluster cluster, Random random, FaultTimes times) {
     static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+
+    /** The duration of a fault that the cluster must work around. It is long enough that waiting for its end is a violation. */
+    static final Duration LASTING = LivenessChecker.BOUND.plusSeconds(5);
+
+    Node anyFollower() {
+        List<Node> followers = cluster.followers();
+        return followers.get(random.nextInt(followers.size()));
+    }
 
     Node anyNode() {
         List<Node> live = cluster.live();

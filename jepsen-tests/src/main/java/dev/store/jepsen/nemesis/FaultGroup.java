@@ -21,16 +21,24 @@ public enum FaultGroup {
     FLAPPING(Fault.CUT_FLAPPING, Fault.LOSE_PACKETS),
     /** Slow, reset and blackholed connections. */
     SLOW_NET(Fault.SLOW_LINKS, Fault.NARROW_LINKS, Fault.RESET_LINKS, Fault.DEAD_LINKS),
+    /** One port of one node is blocked. */
+    BLOCKED_PORT(Fault.BLOCK_CLIENT_PORT, Fault.BLOCK_RAFT_PORT, Fault.BLOCK_FOLLOWER_PORT),
     /** Wall clocks jump. */
     CLOCK(Fault.JUMP_CLOCKS, Fault.STROBE_CLOCK, Fault.START_WITH_WRONG_CLOCK),
     /** Syncs are slow or fail. */
     SYNC(Fault.SLOW_SYNCS, Fault.FAIL_SYNC),
+    /** The disk of the leader or of a follower hangs. */
+    HUNG_DISK(Fault.HANG_LEADER_DISK, Fault.HANG_FOLLOWER_DISK),
     /** A disk is full. */
     DISK_FULL(Fault.FILL_DISK),
     /** Power loss. */
     POWER(Fault.POWER_LOSS_ONE, Fault.POWER_LOSS_ALL),
     /** Files of one node are corrupted. */
     CORRUPTION(Fault.FLIP_BYTES, Fault.ZERO_BLOCK, Fault.TRUNCATE_FILE),
+    /** A file of the running leader is damaged. */
+    DAMAGED_FILE(Fault.DAMAGE_TABLE_FILE),
+    /** A majority returns with empty disks. */
+    EMPTY_DISKS(Fault.EMPTY_DISKS),
     /** A torn write at the end of a Raft log. */
     TORN_TAIL(Fault.TEAR_LOG),
     /** Members are added, removed and replaced. */

@@ -1,5 +1,6 @@
 package dev.store.jepsen.nemesis;
 
+import dev.store.jepsen.checker.LivenessChecker;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.HarnessException;
 import dev.store.jepsen.cluster.Node;
@@ -55,7 +56,10 @@ public final class Nemesis {
 
     /** Injects one fault and waits until the cluster has recovered. */
     public void inject(Fault fault) {
-        worker.invoke("nemesis-" + fault.cliName(), null, Map.of());
+        worker.invoke(
+                "nemesis-" + fault.cliName(),
+                null,
+                Map.of(LivenessChecker.HEALTHY_MAJORITY, fault.leavesHealthyMajority()));
         long start = System.nanoTime();
         context.times().clear();
         try {

@@ -1,5 +1,6 @@
 package dev.store.jepsen.report;
 
+import dev.store.jepsen.checker.LivenessChecker;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.OpType;
 import dev.store.jepsen.history.Operation;
@@ -28,7 +29,15 @@ public record RunStatistics(
         List<Failover> failovers) {
     /** The operations in a history that record facts about the run, and are not client requests. */
     private static final Set<String> METADATA_OPERATIONS = Set.of(
-            "run", "timeline", "watched", "compare-members", "subscription", "observation", "lease-gone", "compact");
+            "run",
+            "timeline",
+            "watched",
+            "compare-members",
+            "subscription",
+            "observation",
+            "lease-gone",
+            "compact",
+            LivenessChecker.PROBE);
 
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 

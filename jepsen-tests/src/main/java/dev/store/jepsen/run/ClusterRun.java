@@ -38,6 +38,7 @@ final class ClusterRun implements AutoCloseable {
     private final IdleClients idleClients;
     private final Nemesis nemesis;
     private final Compactor compactor;
+    private final WriteProbes probes;
     private final ProgressPrinter progress;
 
     /**
@@ -65,6 +66,7 @@ final class ClusterRun implements AutoCloseable {
         this.nemesis = new Nemesis(cluster, recorder, new Random(random.nextLong()));
         // Never compact beyond the revision up to which all timelines have been recorded.
         this.compactor = new Compactor(nodes, recorder, new Random(random.nextLong()), this::seen);
+        this.probes = new WriteProbes(nodes, recorder);
         this.progress = new ProgressPrinter(
                 type -> lanes.stream()
                         .mapToLong(workloadRun -> workloadRun.count(type))
@@ -82,12 +84,14 @@ final class ClusterRun implements AutoCloseable {
         lanes.forEach(WorkloadRun::start);
         idleClients.start(random);
         compactor.start();
+        probes.start();
         progress.start();
         Await.sleep(BEFORE);
         injectFaults();
         Await.sleep(AFTER);
         phaseTimer.end("traffic");
         compactor.close();
+        probes.close();
         lanes.forEach(WorkloadRun::stopClients);
         nemesis.restartExitedNodes();
         phaseTimer.end("mend");
@@ -147,6 +151,7 @@ final class ClusterRun implements AutoCloseable {
     @Override
     public void close() {
         progress.close();
+        probes.close();
         compactor.close();
         for (WorkloadRun workloadRun : lanes) {
             try {

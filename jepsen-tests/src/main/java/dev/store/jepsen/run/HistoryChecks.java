@@ -8,6 +8,7 @@ import dev.store.jepsen.checker.FencingChecker;
 import dev.store.jepsen.checker.Histories;
 import dev.store.jepsen.checker.LeaseChecker;
 import dev.store.jepsen.checker.ListAppendChecker;
+import dev.store.jepsen.checker.LivenessChecker;
 import dev.store.jepsen.checker.LockRetentionChecker;
 import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.checker.MutualExclusionChecker;
@@ -83,6 +84,7 @@ public final class HistoryChecks {
             // A restored cluster begins with a single voter, so the size of a majority is unknown there.
             MajoritySyncChecker.check(calls).ifPresent(verdicts::add);
         }
+        LivenessChecker.check(calls).ifPresent(verdicts::add);
         verdicts.add(members(history));
         return verdicts;
     }

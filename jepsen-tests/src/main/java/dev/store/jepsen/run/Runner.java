@@ -1,5 +1,6 @@
 package dev.store.jepsen.run;
 
+import dev.store.jepsen.checker.LivenessChecker;
 import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.checker.Verdict;
 import dev.store.jepsen.cluster.Cluster;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Executes runs one at a time: starts a cluster, runs workloads and faults, checks the histories and saves the results.
@@ -142,10 +144,15 @@ public final class Runner {
         if (played == RunResult.Status.VALID) {
             status = statusOf(spec, verdicts, metrics, reasons);
         } else if (spec.faults() != FaultGroup.RESTORE) {
-            // This check needs no final reads, and names the cause when a lost write has broken the cluster.
-            Optional<Verdict> early = MajoritySyncChecker.check(history.calls()).filter(verdict -> !verdict.valid());
-            if (early.isPresent()) {
-                reasons.add(0, early.get().toString());
+            // These checks need no final reads, and name the cause when an outage or a lost write has ended the run.
+            List<String> early = Stream.of(
+                            MajoritySyncChecker.check(history.calls()), LivenessChecker.check(history.calls()))
+                    .flatMap(Optional::stream)
+                    .filter(verdict -> !verdict.valid())
+                    .map(Verdict::toString)
+                    .toList();
+            if (!early.isEmpty()) {
+                reasons.addAll(0, early);
                 status = RunResult.Status.VIOLATION;
             }
         }

@@ -1,5 +1,5 @@
 /*
- * A library that is preloaded into a node to shift its wall clock and to delay, fail or skip its syncs. The test harness
+ * A library that is preloaded into a node to shift its wall clock and to delay, block, fail or skip its syncs. The test harness
  * controls it through a shared memory-mapped file of 8-byte fields. As in a real clock jump, monotonic clocks are not affected.
  *
  * It also records which writes the node has synced. A client puts a marker "durable:NUMBER;" into a value; when a sync of the
@@ -29,6 +29,7 @@ struct control {
     volatile int64_t delay_ns;   /* added to each sync */
     volatile int64_t errors;     /* the number of syncs that will fail */
     volatile int64_t lie;        /* if not 0, syncs report success and do nothing */
+    volatile int64_t hang;       /* syncs block until this is 0 */
     volatile int64_t shifted;    /* this and the following fields are counters */
     volatile int64_t delayed;
     volatile int64_t failed;
@@ -140,6 +141,11 @@ static int sync_and_record(int (*real)(int), int fd) {
 
 static int synced(int (*real)(int), int fd) {
     if (control != NULL) {
+        if (control->hang != 0) {
+            struct timespec poll = {0, 10000000};
+            __sync_fetch_and_add(&control->delayed, 1);
+            while (control->hang != 0) nanosleep(&poll, NULL);
+        }
         int64_t delay = control->delay_ns;
         if (delay > 0) {
             struct timespec pause = {delay / 1000000000LL, delay % 1000000000LL};

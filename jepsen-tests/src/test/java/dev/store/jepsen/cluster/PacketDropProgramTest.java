@@ -16,6 +16,16 @@ class PacketDropProgramTest {
     private static final List<Integer> PORTS_OF_B = List.of(20_001, 20_002);
 
     @Test
+    void aBlockedPortLeavesTheOtherPortAndOutgoingCallsOpen() {
+        String program = PacketDropProgram.toPort(7400);
+
+        assertThat(passes(program, tcp(A, 40_000, B, 7400), 0)).isFalse();
+        assertThat(passes(program, tcp(A, 40_000, B, 7401), 0)).isTrue();
+        assertThat(passes(program, tcp(A, 7400, B, 40_000), 0)).isTrue();
+        assertThat(passes(program, arp(), 0)).isTrue();
+    }
+
+    @Test
     void onlyPacketsToTheHostAreDropped() {
         String program = PacketDropProgram.to(B, HARNESS, NO_PORTS, 100);
 
