@@ -282,7 +282,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Fails with the tail of the log if the process has exited. */
-    void requireRunning() {
+    public void requireRunning() {
         if (!isRunning()) {
             throw new HarnessException(name + " has exited; the last lines of its log:\n" + logTail(20));
         }

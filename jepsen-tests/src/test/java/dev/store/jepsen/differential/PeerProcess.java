@@ -97,7 +97,8 @@ public final class PeerProcess implements AutoCloseable {
         process.destroyForcibly().onExit().join();
     }
 
-    private static Path directory(String name) {
+    /** The directory in which a server is installed. */
+    public static Path directory(String name) {
         String configured = System.getenv("STORE_PEERS");
         Path peers = configured == null
                 ? Path.of(System.getProperty("user.home"), ".cache", "store-peers")
