@@ -3,6 +3,7 @@ package dev.store.server;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
+import dev.store.raft.consensus.DamageHandler;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.core.access.Accounts;
 import dev.store.server.core.auth.Authorizer;
@@ -205,10 +206,11 @@ public final class StoreServer implements AutoCloseable {
                 .collect(Collectors.partitioningBy(module -> module.isEnabled(settings)));
         enabled.getOrDefault(false, List.of()).forEach(ServerModule::close);
         List<ServerModule> modules = enabled.getOrDefault(true, List.of());
+        DamageHandler handler = new DamageHandler(fatal);
         RecordFeed feed = new RecordFeed(
                 modules.stream().flatMap(module -> module.views().stream()).toList(),
-                failure -> fatal.fatal("an in-memory view failed", failure));
-        ReplicaStarter starter = new RatisStarter(fatal, threads.background(), feed);
+                failure -> handler.fatal("an in-memory view failed", failure));
+        ReplicaStarter starter = new RatisStarter(handler, threads.background(), feed);
         String secret = MemberSecret.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),

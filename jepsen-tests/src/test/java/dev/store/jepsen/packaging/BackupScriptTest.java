@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the retention policy of {@code store-backup}, with a stub for {@code store snapshot save}. */
+/** Tests the retention policy of {@code store-backup}, with a stub for {@code store snapshot}. */
 class BackupScriptTest {
     private static final String OLDEST = "store-20200101T000000Z.snapshot";
     private static final String OLDER = "store-20200102T000000Z.snapshot";
@@ -30,12 +30,32 @@ class BackupScriptTest {
 
     @BeforeEach
     void install() throws IOException {
-        Script.write(root.resolve("store"), "echo new >\"$3\"\n");
+        Script.write(root.resolve("store"), stub("new"));
         Files.copy(Path.of("../store-dist/src/layout/bin/store-backup"), root.resolve("store-backup"));
         Files.createDirectory(backups());
         for (String name : List.of(OLD, OLDEST, OTHER, OLDER)) {
             Files.writeString(backups().resolve(name), "old");
         }
+    }
+
+    private static String stub(String saved) {
+        return "if [ $2 = save ]; then echo " + saved + " >\"$3\"; else ! grep -q damaged \"$3\"; fi\n";
+    }
+
+    @Test
+    void aDamagedBackupDoesNotCount() throws Exception {
+        Files.writeString(backups().resolve(OLD), "damaged");
+        Result result = backUp("2");
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.output()).contains(OLD + " failed its verification");
+        assertThat(backups().toFile().list()).contains(OLD, OLDER).doesNotContain(OLDEST);
+    }
+
+    @Test
+    void aDamagedNewBackupReplacesNothing() throws Exception {
+        Script.write(root.resolve("store"), stub("damaged"));
+        assertThat(backUp("1").exitCode()).isEqualTo(1);
+        assertThat(backups().toFile().list()).containsExactlyInAnyOrder(OLDEST, OLDER, OLD, OTHER);
     }
 
     private Result backUp(String keep) throws Exception {

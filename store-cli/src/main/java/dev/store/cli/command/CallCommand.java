@@ -28,11 +28,14 @@ public abstract class CallCommand implements Callable<Integer>, FastOptions {
     @Override
     public final Integer call() {
         cluster.inherit(context.environment());
-        return ErrorReporter.run(context, cluster.json(), () -> {
-            try (BlockingClient blockingClient = blockingClient()) {
-                return run(blockingClient);
-            }
-        });
+        return ErrorReporter.run(context, cluster.json(), this::execute);
+    }
+
+    /** Creates the client and runs the command. A command that can also work without a cluster overrides this. */
+    protected int execute() throws IOException {
+        try (BlockingClient blockingClient = blockingClient()) {
+            return run(blockingClient);
+        }
     }
 
     /** Creates the client for this command. */

@@ -10,7 +10,13 @@ import picocli.CommandLine.Command;
         name = "snapshot",
         header = "Back up the cluster to a file, or restore a backup.",
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Examples:", "  store snapshot save backup.store", "  store snapshot restore --help"})
+        footer = {
+            "",
+            "Examples:",
+            "  store snapshot save backup.store",
+            "  store snapshot verify backup.store",
+            "  store snapshot restore --help"
+        })
 public final class SnapshotCommands extends GroupCommand {
     private SnapshotCommands(Context context) {
         super(context);
@@ -20,6 +26,7 @@ public final class SnapshotCommands extends GroupCommand {
     public static CommandLine tree(Context context) {
         return new CommandLine(new SnapshotCommands(context))
                 .addSubcommand(new SnapshotSave(context))
+                .addSubcommand(new SnapshotVerify(context))
                 .addSubcommand(new SnapshotRestore(context));
     }
 }

@@ -14,6 +14,7 @@ import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store snapshot save backup.store",
             "  store snapshot save backup.store --endpoints 127.0.0.1:7410   from that member",
-            "  store snapshot save rescue.store --stale                      after a permanent loss of quorum"
+            "  store snapshot save rescue.store --stale                      after a permanent loss of quorum",
+            "  store snapshot save rescue.store --from-data /var/lib/store   from a stopped member"
         })
 final class SnapshotSave extends CallCommand {
     private static final long IDLE_TIMEOUT_MILLIS = 30_000;
@@ -53,12 +55,30 @@ final class SnapshotSave extends CallCommand {
             description = "If there is no quorum, save one member's local state. The latest writes may be missing.")
     boolean stale;
 
+    @Option(
+            names = "--from-data",
+            paramLabel = "DIR",
+            order = 3,
+            description = "Read the data directory of a stopped member, including its log. Needs no quorum and no"
+                    + " login, and never changes DIR. With --stale, a damaged log is read up to the damage.")
+    @Nullable
+    Path data;
+
     SnapshotSave(Context context) {
         super(context);
     }
 
     @Override
-    protected int run(BlockingClient client) throws IOException {
+    protected int execute() throws IOException {
+        Path directory = data;
+        if (directory == null) {
+            return super.execute();
+        }
+        checkFile();
+        return new OfflineSave(context, file, directory, stale, json()).run();
+    }
+
+    private void checkFile() {
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException("FILE: " + file + " is a directory (expected: a file)");
         }
@@ -69,6 +89,11 @@ final class SnapshotSave extends CallCommand {
                     "Choose another name, or overwrite the file with --force.",
                     ExitCode.CONFLICT);
         }
+    }
+
+    @Override
+    protected int run(BlockingClient client) throws IOException {
+        checkFile();
         try (SnapshotDownload download = new SnapshotDownload(SnapshotTarget.open(file), context)) {
             try {
                 save(client, download, true);

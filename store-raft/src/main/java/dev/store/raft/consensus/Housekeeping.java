@@ -35,6 +35,7 @@ final class Housekeeping {
                 core.snapshots(),
                 core.raft()::takeSnapshot,
                 () -> core.applied().index(),
+                () -> core.raft().division().getInfo().getLeaderId() == null,
                 background);
     }
 

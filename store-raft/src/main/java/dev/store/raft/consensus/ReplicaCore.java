@@ -78,6 +78,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final LeaderRouter leader;
     private final LinearizableReads linearizableReads;
     private final Housekeeping housekeeping;
+    private final DamageMonitor damage;
     private final LeaderFailureDetector failureDetector;
     private final PeriodicWork periodicWork;
 
@@ -87,8 +88,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     static ReplicaCore start(ReplicaOptions options, ReplicaDependencies dependencies) {
         DataDirectory dataDirectory = DataDirectory.open(options, dependencies.clock());
         ReplicaCore core = null;
+        StartRepair repair = new StartRepair(options, dependencies);
         try {
             StartChecks.requireFreePort(options.location().raftListen());
+            repair.run();
             core = new ReplicaCore(options, dependencies, dataDirectory);
             core.start();
             return core;
@@ -97,7 +100,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 core.close();
             }
             closeQuietly(dataDirectory);
-            throw StartChecks.explain(options, e);
+            throw repair.failed(StartChecks.explain(options, e));
         }
     }
 
@@ -112,15 +115,15 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         Executor replies = threads.replies();
         this.watches = dependencies.watches().create(holder);
         this.applied = new AppliedIndex(timer, replies);
-        this.snapshots = new SnapshotStore(options.dataDirectory());
+        this.snapshots =
+                new SnapshotStore(options.dataDirectory(), dependencies.repair().format(), dependencies.fatal()::found);
+        this.damage = new DamageMonitor(this, dependencies.fatal());
         this.disk = new DiskSpace(options.dataDirectory());
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = new EmptyStart(options, dependencies.members(), dependencies.fatal()::restart);
         emptyStart.beforeRatis(snapshots.latest() != null);
-        LiveDirectories live = new LiveDirectories(
-                options.dataDirectory(),
-                directory -> dependencies.keyspaces().open(directory, watches.listener(), dependencies.leases()));
-        this.machine = new StoreStateMachine(snapshots, live, holder, applied, this);
+
+        this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, this);
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
         this.raft = new RaftPort(options, raftDirectory, appenders, machine, dependencies.members());
         Duration electionMax = options.timings().electionMax();
@@ -183,6 +186,13 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 new ReplicaStatus.Dependencies(raft, leadership, holder, applied, machine, snapshots, disk, progress));
     }
 
+    private LiveDirectories newLiveDirectories() {
+        return new LiveDirectories(
+                options.dataDirectory(),
+                directory -> dependencies.keyspaces().open(directory, watches.listener(), dependencies.leases()),
+                dependencies.repair().format());
+    }
+
     private LocalMember newLocalMember(VoterStatus voters) {
         return new LocalMember(new LocalMember.Dependencies(
                 proposer,
@@ -197,7 +207,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 membership,
                 voters,
                 () -> FounderRules.mayStartEmpty(raft.division(), appenders),
-                () -> upkeep.explain(status.response(watches.hub().size()))));
+                () -> upkeep.explain(
+                        damage.explain(status.response(watches.hub().size())))));
     }
 
     private Proposer newProposer(String name) {
@@ -229,6 +240,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         proposer.start();
         periodicWork.start(threads);
         housekeeping.start();
+        damage.start();
         levels.start(threads.background());
     }
 
@@ -274,6 +286,11 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         if (!restored.hasBegun()) {
             appendNoOp();
         }
+    }
+
+    @Override
+    public void logUnreadable() {
+        damage.scrubNow();
     }
 
     @Override
@@ -420,6 +437,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         watches.hub().close();
         threads.stopPeriodicWork();
         upkeep.close();
+        damage.close();
         boolean ended = closeRaft();
         leadership.lose();
         applied.close();

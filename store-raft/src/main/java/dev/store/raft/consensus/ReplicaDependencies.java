@@ -1,12 +1,15 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.MemberClients;
+import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchSource;
+import java.io.Closeable;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 
@@ -18,7 +21,8 @@ import java.time.Clock;
  * @param watches creates the hub that delivers changes to watchers
  * @param leases tracks lease deadlines on the leader; the keyspace notifies it of lease changes
  * @param clock the wall clock that timestamps proposals
- * @param fatal is called when this member must shut down
+ * @param fatal is called when this member must shut down, or has found damage
+ * @param repair what this member needs to find and repair damage
  * @param version the version of the program, for status responses
  */
 public record ReplicaDependencies(
@@ -27,8 +31,23 @@ public record ReplicaDependencies(
         WatchFactory watches,
         LeaseKeeper leases,
         Clock clock,
-        FatalHandler fatal,
+        DamageHandler fatal,
+        Repair repair,
         String version) {
+
+    /**
+     * The server's part in finding and repairing damage.
+     *
+     * @param format reads the files that {@link KeyspaceOpener} opens
+     * @param callbacks lets the other members authenticate this one before it has started
+     */
+    public record Repair(StateFormat format, Callbacks callbacks) {}
+
+    /** Serves the callbacks of other members until the result is closed. */
+    @FunctionalInterface
+    public interface Callbacks {
+        Closeable open() throws IOException;
+    }
 
     /** Opens the replicated state. */
     @FunctionalInterface

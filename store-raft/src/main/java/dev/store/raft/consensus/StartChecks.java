@@ -9,7 +9,7 @@ import dev.store.raft.consensus.log.LogEndCheck;
 import dev.store.raft.consensus.log.LogTailRepair;
 import dev.store.raft.consensus.log.Quarantine;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
-import dev.store.raft.storage.StorageException;
+import dev.store.raft.storage.DamageException;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -40,10 +40,13 @@ final class StartChecks {
             return explained;
         }
         String name = options.self().name();
-        String damage = LogDamage.find(DataDirectory.logDirectory(options), name);
+        String damage = LogDamage.find(DataDirectory.logDirectory(options));
         String message = "member \"" + name + "\" cannot start: "
                 + (damage == null ? ReplicaException.describe(failure) : damage);
-        return damage != null || showsDamage(failure)
+        if (damage != null) {
+            return new ReplicaException(message, new DamageException(damage, failure));
+        }
+        return showsDamage(failure)
                 ? new ReplicaException(message, failure)
                 : ReplicaException.retryable(message, failure);
     }
@@ -54,13 +57,13 @@ final class StartChecks {
                         || cause instanceof CorruptedFileException
                         || cause instanceof InvalidProtocolBufferException
                         || (cause instanceof ReplicaException refused && !refused.isRetryable())
-                        || (cause instanceof StorageException storage && storage.isCorruption()));
+                        || DamageException.describe(cause) != null);
     }
 
     /** Repairs the log and finds the snapshots, before Ratis reads either. */
     static void openFiles(ReplicaOptions options, SnapshotStore snapshots) throws IOException {
         Path log = DataDirectory.logDirectory(options);
-        long lastInOpenFile = LogTailRepair.repair(log, options.self().name());
+        long lastInOpenFile = LogTailRepair.repair(log);
         snapshots.open();
         SnapshotStore.Snapshot newest = snapshots.latest();
         long covered = newest == null ? -1 : newest.position().getIndex();

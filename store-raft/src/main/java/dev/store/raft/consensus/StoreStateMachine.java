@@ -2,6 +2,7 @@ package dev.store.raft.consensus;
 
 import dev.store.raft.consensus.log.AppliedMarkerFile;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
+import dev.store.raft.consensus.log.LogEndCheck;
 import dev.store.raft.consensus.log.LogReplay;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.log.LogSyncs;
@@ -28,7 +29,6 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -37,7 +37,6 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +68,9 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     /** Null during the replay at startup, so that a crash in it leaves the recorded position unchanged. */
     private volatile @Nullable AppliedMarkerFile appliedMarker;
 
+    /** The last index that Ratis has delivered. After a start, the state is ahead of it until a leader is known. */
+    private volatile long delivered = RaftLog.INVALID_LOG_INDEX;
+
     private volatile boolean dismissed;
     private volatile TermIndex applied = TermIndex.INITIAL_VALUE;
     private final AtomicLong bytesApplied = new AtomicLong();
@@ -89,6 +91,9 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
          * snapshot.
          */
         void stateReplaced(long revision, long compactRevision);
+
+        /** An entry could not be read from the log. */
+        void logUnreadable();
 
         /** This member must shut down. */
         void fatal(String reason, @Nullable Throwable cause);
@@ -126,19 +131,20 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         unapplied = new UnappliedEntries(() -> raftServer.getDivision(raftGroupId));
         getLifeCycle().transition(LifeCycle.State.STARTING);
         use(live.open(snapshots.latest()));
+        LogEndCheck.requireStart(logDirectory, applied.getIndex());
         ensureSnapshot();
         retainFromSnapshot();
         // The changes in the stored state were delivered before the restart, to listeners that no longer exist.
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
-        replay(storage, RaftServerConfigKeys.Log.Appender.bufferByteLimit(raftServer.getProperties()));
+        replay(logDirectory);
         appliedMarker = new AppliedMarkerFile(logDirectory);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
     /** Applies the entries that the state has lost in a crash. */
-    private void replay(RaftStorage storage, SizeInBytes maxEntrySize) throws IOException {
+    private void replay(Path logDirectory) throws IOException {
         long start = System.nanoTime();
-        long entries = new LogReplay(storage, maxEntrySize).run(applied.getIndex(), entry -> {
+        long entries = LogReplay.run(snapshots.dataDirectory(), logDirectory, applied.getIndex(), entry -> {
             if (entry.hasStateMachineLogEntry()) {
                 apply(entry, null);
             } else {
@@ -147,6 +153,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         });
         // Ratis delivers the same entries again, and they are counted then.
         bytesApplied.set(0);
+        delivered = RaftLog.INVALID_LOG_INDEX;
         if (entries > 0) {
             LOG.info(
                     "state recovered from the log: entries={} index={} after={}ms",
@@ -186,6 +193,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public void pause() {
+        snapshots.checks().beforeInstalling();
         // This runs under Ratis' server lock, while the apply thread may still be applying or taking a snapshot. So the
         // state stays open until reinitialize() replaces it on the apply thread. The snapshot directory is handed over
         // only after the transition succeeds: if pausing is refused, nothing would take the directory back.
@@ -242,6 +250,11 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     @Override
     public void forceVote() {
         force(LogSyncs::vote);
+    }
+
+    @Override
+    public void logUnreadable() {
+        events.logUnreadable();
     }
 
     private void force(Forcing what) {
@@ -328,6 +341,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
      * never lowered.
      */
     private void advanceApplied(long term, long index) {
+        delivered = index;
         if (index > applied.getIndex()) {
             AppliedMarkerFile marker = appliedMarker;
             if (marker != null) {
@@ -414,7 +428,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         LogRetention rules = retention;
         return snapshot == null || rules == null
                 ? RaftLog.INVALID_LOG_INDEX
-                : rules.purgeIndex(snapshot.position().getIndex(), snapshot.bytes());
+                : rules.purgeIndex(Math.min(snapshot.position().getIndex(), delivered), snapshot.bytes());
     }
 
     // ---- notifications from Ratis

@@ -1,7 +1,9 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.transport.FounderGuard;
+import dev.store.raft.storage.DamageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -50,8 +52,17 @@ final class Supervisor {
         String problem = problem();
         if (problem != null) {
             reported = true;
-            core.fatal(problem, null);
+            core.fatal(problem, logDamage());
         }
+    }
+
+    /** Ratis closes the division when it cannot read an entry to apply it, and does not tell the state machine why. */
+    private @Nullable DamageException logDamage() {
+        String damage = core.raft().division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED
+                        && !core.machine().isDismissed()
+                ? LogDamage.find(DataDirectory.logDirectory(core.options()))
+                : null;
+        return damage == null ? null : new DamageException(damage);
     }
 
     /**

@@ -22,31 +22,32 @@ import org.rocksdb.WriteOptions;
  */
 final class BackgroundErrors implements AutoCloseable {
     private static final long EVERY_MILLIS = 1_000;
+    private static final String FAILED =
+            "background error of the storage (is the disk full or damaged? See the file LOG in the database directory)";
     private static final ScheduledExecutorService TIMER =
             Executors.newSingleThreadScheduledExecutor(new NamedThreads("storage-errors"));
 
     private final RocksDB db;
-    private final Consumer<String> listener;
+    private final Consumer<StorageException> listener;
     private final ScheduledFuture<?> polling;
     private boolean closed;
 
     /** Starts polling. This object must be closed before the database. */
-    BackgroundErrors(RocksDB db, Consumer<String> listener) {
+    BackgroundErrors(RocksDB db, Consumer<StorageException> listener) {
         this.db = db;
         this.listener = listener;
         this.polling = TIMER.scheduleWithFixedDelay(this::poll, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void poll() {
-        String error = error();
+        StorageException error = error();
         if (error != null) {
             polling.cancel(false);
-            listener.accept("background error of the storage: " + error
-                    + "; is the disk full or damaged? See the file LOG in the database directory for details");
+            listener.accept(error);
         }
     }
 
-    private synchronized @Nullable String error() {
+    private synchronized @Nullable StorageException error() {
         try {
             // A closed database would crash the process.
             return closed || db.getLongProperty("rocksdb.background-errors") == 0 ? null : cause();
@@ -56,13 +57,13 @@ final class BackgroundErrors implements AutoCloseable {
     }
 
     /** RocksDB reports the cause only to a writer, so this writes an empty batch. */
-    private String cause() {
+    private StorageException cause() {
         try (WriteOptions options = new WriteOptions();
                 WriteBatch nothing = new WriteBatch()) {
             db.write(options.setDisableWAL(true).setNoSlowdown(true), nothing);
-            return "its files could not be written";
+            return new StorageException(FAILED, null);
         } catch (RocksDBException e) {
-            return String.valueOf(e.getMessage());
+            return new StorageException(FAILED, e);
         }
     }
 

@@ -33,7 +33,7 @@ final class ColumnFamilies implements AutoCloseable {
     private final ColumnFamilyHandle log;
     private final BackgroundErrors failures;
 
-    private ColumnFamilies(RocksDB db, List<ColumnFamilyHandle> handles, Consumer<String> onBackgroundError) {
+    private ColumnFamilies(RocksDB db, List<ColumnFamilyHandle> handles, Consumer<StorageException> onBackgroundError) {
         this.db = db;
         this.failures = new BackgroundErrors(db, onBackgroundError);
         this.rows = handles.get(0);

@@ -30,7 +30,17 @@ public final class NativeLibrary {
 
     private static final int READ_BYTES = 1 << 20;
 
+    private static boolean loaded;
+
     private NativeLibrary() {}
+
+    /** Like {@link #load}, but further nodes in the same JVM need not unpack the library. */
+    public static synchronized void loadOnce(Path directory) {
+        if (!loaded) {
+            load(directory);
+            loaded = true;
+        }
+    }
 
     /**
      * Loads the library from a directory, which is created if it is missing. Only the first call in a process has an

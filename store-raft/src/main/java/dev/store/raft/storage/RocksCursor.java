@@ -112,7 +112,7 @@ final class RocksCursor implements RowCursor {
             // difference.
             iterator.status();
         } catch (RocksDBException e) {
-            throw MemoryOnly.failure("cannot read rows", e);
+            throw store.readFailure("cannot read rows", e);
         }
         return false;
     }

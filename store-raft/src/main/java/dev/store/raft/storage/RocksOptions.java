@@ -28,7 +28,7 @@ final class RocksOptions implements AutoCloseable {
     private static final int BLOCK_BYTES = 16 << 10;
 
     private final StorageOptions sizes;
-    private final Consumer<String> onBackgroundError;
+    private final Consumer<StorageException> onBackgroundError;
     private final Cache cache;
     private final WriteBufferManager buffers;
     private final BloomFilter filter = new BloomFilter(10);
@@ -36,7 +36,7 @@ final class RocksOptions implements AutoCloseable {
     private final ColumnFamilyOptions rows;
     private final ColumnFamilyOptions log;
 
-    RocksOptions(StorageOptions sizes, Consumer<String> onBackgroundError) {
+    RocksOptions(StorageOptions sizes, Consumer<StorageException> onBackgroundError) {
         this.sizes = sizes;
         this.onBackgroundError = onBackgroundError;
         this.cache = new LRUCache(sizes.blockCacheBytes());
@@ -72,7 +72,7 @@ final class RocksOptions implements AutoCloseable {
     }
 
     /** The listener for RocksDB's background errors. */
-    Consumer<String> onBackgroundError() {
+    Consumer<StorageException> onBackgroundError() {
         return onBackgroundError;
     }
 

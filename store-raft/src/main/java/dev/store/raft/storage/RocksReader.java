@@ -31,7 +31,7 @@ final class RocksReader implements OrderedReader {
         try {
             return families.db().get(families.of(key), MemoryOnly.isActive() ? inMemory() : options, key);
         } catch (RocksDBException e) {
-            throw MemoryOnly.failure("cannot read a row", e);
+            throw store.readFailure("cannot read a row", e);
         } finally {
             store.release();
         }

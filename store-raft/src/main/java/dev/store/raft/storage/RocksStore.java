@@ -26,12 +26,14 @@ public final class RocksStore implements OrderedStore {
     private final RocksOptions options;
     private final WriteOptions writeOptions;
     private final RocksReader latest;
+    private final Consumer<String> onDamagedRead;
     /** The reference count: one for being open, and one for each snapshot reader and running call. */
     private final AtomicInteger references = new AtomicInteger(1);
 
     private final AtomicInteger closed = new AtomicInteger();
 
-    private RocksStore(ColumnFamilies families, RocksOptions options) {
+    private RocksStore(ColumnFamilies families, RocksOptions options, Consumer<String> onDamagedRead) {
+        this.onDamagedRead = onDamagedRead;
         this.families = families;
         this.db = families.db();
         this.options = options;
@@ -47,9 +49,23 @@ public final class RocksStore implements OrderedStore {
      * @throws StorageException if the database cannot be opened
      */
     public static RocksStore open(Path directory, StorageOptions sizes, Consumer<String> onBackgroundError) {
+        return open(directory, sizes, failure -> onBackgroundError.accept(failure.getMessage()), damage -> {});
+    }
+
+    /**
+     * Like {@link #open(Path, StorageOptions, Consumer)}.
+     *
+     * @param onDamagedRead is called when a read meets damage, before that read fails
+     */
+    public static RocksStore open(
+            Path directory,
+            StorageOptions sizes,
+            Consumer<StorageException> onBackgroundError,
+            Consumer<String> onDamagedRead) {
+        DatabaseFiles.requireManifestIfUsed(directory);
         RocksOptions options = new RocksOptions(sizes, onBackgroundError);
         try {
-            return new RocksStore(ColumnFamilies.open(directory, options), options);
+            return new RocksStore(ColumnFamilies.open(directory, options), options, onDamagedRead);
         } catch (RocksDBException e) {
             options.close();
             throw new StorageException("cannot open the database in " + directory, e);
@@ -174,6 +190,16 @@ public final class RocksStore implements OrderedStore {
         if (closed.getAndSet(1) == 0) {
             release();
         }
+    }
+
+    /** Converts a failed read into its exception, and reports any damage. */
+    RuntimeException readFailure(String what, RocksDBException e) {
+        RuntimeException failure = MemoryOnly.failure(what, e);
+        String damage = DamageException.describe(failure);
+        if (damage != null) {
+            onDamagedRead.accept(damage);
+        }
+        return failure;
     }
 
     /** Acquires a reference. Throws if the database is closed, where RocksDB would crash the process. */

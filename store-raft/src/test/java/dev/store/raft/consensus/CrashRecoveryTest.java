@@ -63,6 +63,7 @@ class CrashRecoveryTest {
 
             assertThat(recoveredValue(cluster, leader)).isEqualTo("committed");
 
+            Files.deleteIfExists(directory.resolve(leader).resolve("COMMITTED"));
             // A later leader has replaced the entry, and the crash came before the replacement was on disk.
             try (AppliedMarkerFile marker = new AppliedMarkerFile(log)) {
                 marker.record(committed.term() + 100, committed.index() + 1);

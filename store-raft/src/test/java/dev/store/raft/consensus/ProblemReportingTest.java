@@ -76,7 +76,7 @@ class ProblemReportingTest {
             assertThatThrownBy(() -> cluster.restart("n1"))
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("log file " + damaged + ": damaged at byte ")
-                    .hasMessageContaining("store member remove n1");
+                    .hasMessageContaining("Keep the data directory");
         }
     }
 

@@ -186,12 +186,12 @@ class SnapshotTest {
             assertThatThrownBy(() -> cluster.restart("n1"))
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("the log ends at")
-                    .hasMessageContaining("add the member again");
+                    .hasMessageContaining("Keep the data directory");
         }
     }
 
     @Test
-    void memberWhoseOpenSegmentWasEmptiedDoesNotStart() throws IOException {
+    void memberWhoseOpenSegmentWasEmptiedIsRepairedByItsNextStart() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String member = cluster.follower();
@@ -209,7 +209,11 @@ class SnapshotTest {
             assertThatThrownBy(() -> cluster.restart(member))
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("this member has recorded commit index")
-                    .hasMessageContaining("add the member again");
+                    .hasMessageContaining("Keep the data directory");
+
+            cluster.restart(member);
+            Cluster.await("the repair", () -> cluster.replica(member).info().ready());
+            assertThat(cluster.readLocal(member, "k")).isEqualTo("v");
         }
     }
 
@@ -281,7 +285,7 @@ class SnapshotTest {
     @Test
     void damagedSnapshotFileIsRefused() throws IOException {
         Path file = directory.resolve("snapshot.zip");
-        try (Cluster cluster = Cluster.start(directory.resolve("old"), 1)) {
+        try (Cluster cluster = Harm.start(directory.resolve("old"), 1, 0)) {
             cluster.leader();
             byte[] noise = new byte[20_000];
             new Random(7).nextBytes(noise);

@@ -1,6 +1,8 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.MemberClients;
+import dev.store.raft.consensus.snapshot.RocksFormat;
+import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
@@ -10,6 +12,7 @@ import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchSpec;
 import dev.store.raft.watch.WatchStats;
 import dev.store.raft.watch.Watcher;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,6 +20,8 @@ import java.util.function.IntSupplier;
 
 /** The dependencies of a replica under test, which record how the replica uses them. */
 final class TestDependencies {
+    static final StateFormat ROCKS = new RocksFormat(Path.of("target", "native-" + Integer.getInteger("test.fork", 1)));
+
     final List<String> fatal = new CopyOnWriteArrayList<>();
     final List<Long> revisions = new CopyOnWriteArrayList<>();
     final List<Long> installed = new CopyOnWriteArrayList<>();
@@ -46,12 +51,17 @@ final class TestDependencies {
                 installed.add(currentRevision);
             }
         };
+        DamageHandler handler = new DamageHandler((reason, cause) -> fatal.add(reason));
         return new ReplicaDependencies(
                 members,
                 (directory, applied, keeper) -> {
                     if (stored) {
                         StoredKeyspace keyspace = StoredKeyspace.open(
-                                RocksStore.open(directory, StorageOptions.DEFAULT, fatal::add),
+                                RocksStore.open(
+                                        directory,
+                                        StorageOptions.DEFAULT,
+                                        e -> handler.fatal("" + e, e),
+                                        handler::found),
                                 new StoredKeyspace.Observers(applied, keeper, Runnable::run, e -> fatal.add("" + e)));
                         featureLevel = keyspace::featureLevel;
                         return keyspace;
@@ -63,7 +73,8 @@ final class TestDependencies {
                 history -> new ReplicaDependencies.WatchFeed(new NoWatches(), listener),
                 leases,
                 Clock.systemUTC(),
-                (reason, cause) -> fatal.add(reason),
+                handler,
+                new ReplicaDependencies.Repair(stored ? ROCKS : new MapFormat(), () -> () -> {}),
                 "test");
     }
 

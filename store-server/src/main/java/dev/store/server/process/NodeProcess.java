@@ -2,6 +2,7 @@ package dev.store.server.process;
 
 import dev.store.raft.NamedThreads;
 import dev.store.raft.consensus.FatalHandler;
+import dev.store.raft.consensus.datadir.DamagedFiles;
 import dev.store.server.StoreServer;
 import dev.store.server.core.tls.TlsException;
 import dev.store.server.process.runtime.DeserializationFilter;
@@ -136,7 +137,7 @@ public final class NodeProcess implements FatalHandler {
 
     private synchronized void open() {
         try {
-            server = StoreServer.start(settings, this);
+            server = startServer();
             if (settings.node().warmUp()) {
                 warmUp = new NamedThreads("store-warm-up").newThread(server.warmUp());
                 warmUp.start();
@@ -149,6 +150,18 @@ public final class NodeProcess implements FatalHandler {
                     e.getMessage()
                             + "; give each of client.listen, raft.listen, http.listen and dns.listen a free port",
                     e);
+        }
+    }
+
+    /** A start that fails on damaged files leaves a report, with which the next start repairs the member. */
+    private StoreServer startServer() throws IOException {
+        try {
+            return StoreServer.start(settings, this);
+        } catch (StartFailure e) {
+            if (!new DamagedFiles(settings.node().data()).hasReport()) {
+                throw e;
+            }
+            return StoreServer.start(settings, this);
         }
     }
 

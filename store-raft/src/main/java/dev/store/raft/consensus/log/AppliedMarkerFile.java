@@ -40,7 +40,7 @@ public final class AppliedMarkerFile implements AutoCloseable {
     }
 
     /** Reads the recorded position; {@link LogPosition#NONE} if the marker is missing or invalid. */
-    static LogPosition read(Path logDirectory) {
+    public static LogPosition read(Path logDirectory) {
         try (var in = Files.newInputStream(logDirectory.resolve(FILE))) {
             ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(BYTES));
             return bytes.limit() == BYTES && bytes.getInt(POSITION_BYTES) == checksum(bytes)

@@ -1,6 +1,5 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
@@ -35,14 +34,21 @@ public final class LogEndCheck {
                 reached);
     }
 
+    /** Throws if entries are missing between a state and the start of the log. */
+    public static void requireStart(Path logDirectory, long stateIndex) throws IOException {
+        long first = LogFiles.firstIndex(logDirectory);
+        if (first > stateIndex + 1) {
+            throw LogDamage.refusal(
+                    "log " + logDirectory + ": starts at index " + first + ", but the state ends at " + stateIndex);
+        }
+    }
+
     /** Throws if a previously known index is beyond the end of the log and the snapshots. */
     public static void require(ReplicaOptions options, String what, long index, long reached) {
         if (index > reached) {
-            throw new ReplicaException("data directory " + options.dataDirectory() + ": " + what + " index " + index
+            throw LogDamage.refusal("data directory " + options.dataDirectory() + ": " + what + " index " + index
                     + ", but the log ends at " + reached + " (expected: at least " + index
-                    + "). The log was lost or replaced: remove member \""
-                    + options.self().name()
-                    + "\" from the cluster, empty the directory, and add the member again");
+                    + "). The log was lost or replaced");
         }
     }
 }

@@ -25,8 +25,12 @@ public final class LogRecords {
         this.bytes = bytes;
     }
 
-    /** A valid record: its log index, and the offset of the next record. */
-    public record Frame(long index, int end) {}
+    /** A valid record: its entry, and the offset of the next record. */
+    public record Frame(LogEntryProto entry, int end) {
+        public long index() {
+            return entry.getIndex();
+        }
+    }
 
     /** Reads the record at an offset; null if there is none with a valid checksum. */
     @Nullable
@@ -43,7 +47,7 @@ public final class LogRecords {
         }
         try {
             byte[] entry = Arrays.copyOfRange(bytes, body, end - CHECKSUM_BYTES);
-            return new Frame(LogEntryProto.parseFrom(entry).getIndex(), end);
+            return new Frame(LogEntryProto.parseFrom(entry), end);
         } catch (InvalidProtocolBufferException e) {
             return null;
         }

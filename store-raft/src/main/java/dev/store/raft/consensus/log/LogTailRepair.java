@@ -37,11 +37,11 @@ public final class LogTailRepair {
      * @return the last log index in the segment; -1 if there is none
      * @throws ReplicaException if the damage cannot be repaired
      */
-    public static long repair(Path logDirectory, String member) throws IOException {
+    public static long repair(Path logDirectory) throws IOException {
         long last = -1;
         for (Path file : Directories.list(logDirectory)) {
             if (file.getFileName().toString().startsWith(OPEN_PREFIX)) {
-                last = repairFile(file, member);
+                last = repairFile(file);
                 // A killed process may have written entries without syncing them. Ratis counts all that it loads as
                 // synced.
                 Directories.syncOne(file);
@@ -76,10 +76,10 @@ public final class LogTailRepair {
         }
     }
 
-    private static long repairFile(Path file, String member) throws IOException {
+    private static long repairFile(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         if (bytes.length < HEADER.length || !Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length)) {
-            refuseContent(file, bytes, member);
+            refuseContent(file, bytes);
             // Ratis itself accepts a partly written header, and refuses any other invalid header.
             return -1;
         }
@@ -99,9 +99,9 @@ public final class LogTailRepair {
         }
         int resumed = records.firstAfter(at + 1, lastIndex);
         if (resumed >= 0 && !neverSynced(file, lastIndex, records.lastIndexFrom(resumed))) {
-            throw new ReplicaException(file + ": damaged at byte " + at + ", after log index " + lastIndex
+            throw LogDamage.refusal(file + ": damaged at byte " + at + ", after log index " + lastIndex
                     + ", and valid records follow from byte " + resumed + " (expected: none). Records that were"
-                    + " acknowledged may be lost on this member. " + replace(member));
+                    + " acknowledged may be lost on this member");
         }
         truncate(file, at);
         LOG.warn("{}: torn record after log index {} truncated at byte {}", file, lastIndex, at);
@@ -112,7 +112,7 @@ public final class LogTailRepair {
      * Whether the entries after {@code lastWhole} belonged to an unfinished sync, so that even the valid ones were
      * never acknowledged.
      */
-    private static boolean neverSynced(Path file, long lastWhole, long lastSeen) {
+    static boolean neverSynced(Path file, long lastWhole, long lastSeen) {
         Path directory = file.getParent();
         String first = file.getFileName().toString().substring(OPEN_PREFIX.length());
         long torn = lastWhole >= 0 || !first.matches("\\d{1,18}") ? lastWhole + 1 : Long.parseLong(first);
@@ -124,18 +124,12 @@ public final class LogTailRepair {
      * written. Ratis 3.3.0 would read nothing from such a file and then delete it, whatever it holds
      * (LogSegment.readSegmentFile).
      */
-    private static void refuseContent(Path file, byte[] bytes, String member) {
+    private static void refuseContent(Path file, byte[] bytes) {
         int header = Math.min(bytes.length, HEADER.length);
         if (!isZero(bytes, header)) {
-            throw new ReplicaException(
-                    file + ": has content but no valid header (expected: RaftLog1). Records that were"
-                            + " acknowledged may be lost on this member. " + replace(member));
+            throw LogDamage.refusal(file + ": has content but no valid header (expected: RaftLog1). Records that were"
+                    + " acknowledged may be lost on this member");
         }
-    }
-
-    private static String replace(String member) {
-        return "Remove member \"" + member
-                + "\" from the cluster, empty its data directory, start it to join, and add it again";
     }
 
     private static boolean isZero(byte[] bytes, int from) {

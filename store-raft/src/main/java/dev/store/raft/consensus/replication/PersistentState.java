@@ -16,4 +16,7 @@ public interface PersistentState {
 
     /** Makes this member's stored vote durable before the vote is sent. Any thread may call this. */
     void forceVote();
+
+    /** Reports that an entry could not be read from the log, which may be damaged. */
+    void logUnreadable();
 }

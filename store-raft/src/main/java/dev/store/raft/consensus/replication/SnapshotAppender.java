@@ -7,6 +7,7 @@ import dev.store.raft.consensus.snapshot.SnapshotChunks;
 import dev.store.raft.consensus.snapshot.SnapshotPins;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.transport.PeerRoutes;
+import dev.store.raft.storage.DamageException;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -15,6 +16,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,9 +72,20 @@ class SnapshotAppender extends WakeOnDemandAppender {
                 snapshot,
                 store.getSnapshotDir().toPath(),
                 buffers,
-                () -> newInstallSnapshotNotificationRequest(snapshot.getTermIndex()));
+                () -> newInstallSnapshotNotificationRequest(snapshot.getTermIndex()),
+                file -> verify(snapshot, file));
         transfer = new Transfer(pin, chunks, snapshot.getIndex(), System.nanoTime());
         return () -> chunks;
+    }
+
+    private void verify(SnapshotInfo snapshot, FileInfo file) {
+        try {
+            persistent.snapshots().checks().beforeSending(snapshot, file);
+        } catch (DamageException e) {
+            // Ratis retries at once, until this member has given up its leadership.
+            LockSupport.parkNanos(RETRY_NANOS);
+            throw e;
+        }
     }
 
     /** Ratis calls this once after each iteration of its loop, so any transfer of that iteration is over. */
@@ -104,6 +118,9 @@ class SnapshotAppender extends WakeOnDemandAppender {
                 super.run();
                 return;
             } catch (IOException | RuntimeException e) {
+                if (e instanceof RaftLogIOException) {
+                    persistent.logUnreadable();
+                }
                 RaftPeer member = getServer()
                         .getRaftConf()
                         .getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);

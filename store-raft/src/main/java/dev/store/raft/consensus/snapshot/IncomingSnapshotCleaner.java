@@ -20,7 +20,7 @@ public final class IncomingSnapshotCleaner {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshotCleaner.class);
     /** The directory prefix that Ratis' SnapshotManager uses. */
-    private static final String PREFIX = "snapshot-";
+    static final String PREFIX = "snapshot-";
 
     private final Path directory;
     private final LongSupplier nanos;

@@ -23,8 +23,10 @@ public final class LiveDirectories {
 
     private final Path directory;
     private final Function<Path, Keyspace> opener;
+    private final StateFormat format;
 
-    public LiveDirectories(Path dataDirectory, Function<Path, Keyspace> opener) {
+    public LiveDirectories(Path dataDirectory, Function<Path, Keyspace> opener, StateFormat format) {
+        this.format = format;
         this.directory = dataDirectory.resolve("db");
         this.opener = opener;
     }
@@ -47,17 +49,14 @@ public final class LiveDirectories {
      */
     public Live open(SnapshotStore.@Nullable Snapshot snapshot) throws IOException {
         Files.createDirectories(directory);
-        List<Path> found = Directories.list(directory).stream()
-                .filter(path -> number(path) >= 0)
-                .sorted(Comparator.comparingLong(LiveDirectories::number))
-                .toList();
+        List<Path> found = numbered(directory);
         for (Path entry : Directories.list(directory)) {
             if (number(entry) < 0 || !entry.equals(found.get(found.size() - 1))) {
                 Directories.delete(entry);
             }
         }
         if (found.isEmpty()) {
-            return snapshot == null ? openAt(directory.resolve(PREFIX + 1)) : openFrom(snapshot);
+            return snapshot == null ? openAt(directory.resolve(PREFIX + 1)) : rebuild(snapshot);
         }
         Path newest = found.get(found.size() - 1);
         if (snapshot == null) {
@@ -68,14 +67,33 @@ public final class LiveDirectories {
             live = openAt(newest);
         } catch (RuntimeException e) {
             LOG.warn("cannot open the state in {}; rebuilding it from snapshot {}", newest, snapshot.directory(), e);
-            return openFrom(snapshot);
+            return rebuild(snapshot);
         }
         if (live.keyspace().applied().index() >= snapshot.position().getIndex()) {
             return live;
         }
         live.keyspace().close();
+        Live rebuilt = rebuild(snapshot);
         live.discard();
+        return rebuilt;
+    }
+
+    /** Verifies the snapshot first, because the previous state is deleted once it has a successor. */
+    private Live rebuild(SnapshotStore.Snapshot snapshot) throws IOException {
+        format.verify(snapshot.directory(), snapshot.position().getIndex());
         return openFrom(snapshot);
+    }
+
+    /** The directories of live states in a data directory. The last one is the current one. */
+    public static List<Path> list(Path dataDirectory) throws IOException {
+        return numbered(dataDirectory.resolve("db"));
+    }
+
+    private static List<Path> numbered(Path directory) throws IOException {
+        return Directories.list(directory).stream()
+                .filter(path -> number(path) >= 0)
+                .sorted(Comparator.comparingLong(LiveDirectories::number))
+                .toList();
     }
 
     /** Creates and opens a new keyspace from a snapshot. */

@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -43,6 +44,7 @@ public final class SnapshotChunks implements Iterator<InstallSnapshotRequestProt
     private final Supplier<InstallSnapshotRequestProto> header;
     private final List<FileInfo> files;
     private final long totalBytes;
+    private final Consumer<FileInfo> check;
 
     private int request;
     private long sentBytes;
@@ -58,13 +60,16 @@ public final class SnapshotChunks implements Iterator<InstallSnapshotRequestProt
     /**
      * @param directory the directory that the receiver replaces, which is the parent of the snapshot's directory
      * @param header creates a request with all fields except the chunk
+     * @param check verifies a file before its first chunk is read
      */
     public SnapshotChunks(
             String requestId,
             SnapshotInfo snapshot,
             Path directory,
             ChunkBuffers buffers,
-            Supplier<InstallSnapshotRequestProto> header) {
+            Supplier<InstallSnapshotRequestProto> header,
+            Consumer<FileInfo> check) {
+        this.check = check;
         this.requestId = requestId;
         this.snapshot = snapshot;
         this.directory = directory;
@@ -115,6 +120,7 @@ public final class SnapshotChunks implements Iterator<InstallSnapshotRequestProt
     private FileChunkProto read(FileInfo info) throws IOException {
         Path path = info.getPath();
         if (in == null) {
+            check.accept(info);
             in = Files.newInputStream(path);
             digest = MD5FileUtil.newMD5();
         }

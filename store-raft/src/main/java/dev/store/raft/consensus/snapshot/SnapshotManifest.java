@@ -2,6 +2,7 @@ package dev.store.raft.consensus.snapshot;
 
 import dev.store.api.internal.Sha256;
 import dev.store.raft.ReplicaException;
+import dev.store.raft.storage.DamageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -60,15 +61,28 @@ record SnapshotManifest(int format, String groupId, long term, long index, long 
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws ReplicaException if it is damaged or newer than this program */
+    /**
+     * Parses a manifest.
+     *
+     * @throws DamageException if it is damaged
+     * @throws ReplicaException if it is newer than this program
+     */
     static SnapshotManifest decode(byte[] bytes) {
+        try {
+            return parse(bytes);
+        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+            throw new DamageException("its manifest is malformed", e);
+        }
+    }
+
+    private static SnapshotManifest parse(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int last = text.lastIndexOf("sha256=");
         if (last < 0
                 || !text.substring(last + 7)
                         .strip()
                         .equals(hex(sha256().digest(text.substring(0, last).getBytes(StandardCharsets.UTF_8))))) {
-            throw new ReplicaException("snapshot: its manifest is damaged");
+            throw new DamageException("its manifest is damaged");
         }
         Map<String, String> fields = new LinkedHashMap<>();
         List<Content> files = new ArrayList<>();

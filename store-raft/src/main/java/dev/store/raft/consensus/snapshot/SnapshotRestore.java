@@ -4,17 +4,14 @@ import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
+import dev.store.raft.storage.DamageException;
+import dev.store.raft.storage.StorageException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.UUID;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipException;
-import java.util.zip.ZipFile;
 
 /**
  * Creates the data directory for a member of a new cluster from a snapshot file. All founding members of the new
@@ -51,6 +48,7 @@ public final class SnapshotRestore {
      * @throws ReplicaException if the file is damaged or the directory cannot be used; no usable data is left behind
      */
     public static Restored restore(Path file, String member, UUID groupId, Path dataDirectory, Clock clock) {
+
         Path directory = dataDirectory.toAbsolutePath().normalize();
         try {
             List<Path> found = PrivateDirectory.contents(directory);
@@ -60,16 +58,15 @@ public final class SnapshotRestore {
                         + " (expected: an empty or new directory)");
             }
             PrivateDirectory.prepare(directory);
-            try (ZipFile zip = new ZipFile(file.toFile())) {
-                return extract(zip, member, groupId, directory, clock);
+            try {
+                return extract(file, member, groupId, directory, clock);
             } catch (IOException | RuntimeException e) {
                 deleteContents(directory, e);
                 throw e;
             }
-        } catch (ZipException e) {
-            throw new ReplicaException(
-                    "snapshot " + file + ": not a snapshot file, or truncated: " + e.getMessage(), e);
-        } catch (IOException e) {
+        } catch (DamageException e) {
+            throw new ReplicaException("snapshot " + file + ": " + e.getMessage(), e);
+        } catch (IOException | StorageException e) {
             throw new ReplicaException("snapshot " + file + ": cannot be restored to " + directory + ": " + e, e);
         }
     }
@@ -85,22 +82,11 @@ public final class SnapshotRestore {
         }
     }
 
-    private static Restored extract(ZipFile zip, String member, UUID groupId, Path directory, Clock clock)
+    private static Restored extract(Path file, String member, UUID groupId, Path directory, Clock clock)
             throws IOException {
-        SnapshotManifest manifest = SnapshotManifest.decode(read(zip, SnapshotWriter.MANIFEST));
-        if (manifest.groupId().equals(groupId.toString())) {
-            throw new ReplicaException("cluster id: " + groupId
-                    + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
-                    + " members of the two clusters never mix)");
-        }
-        Path snapshot = directory.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());
-        for (SnapshotManifest.Content content : manifest.files()) {
-            Path target = snapshot.resolve(content.path()).normalize();
-            if (!target.startsWith(snapshot)) {
-                throw new ReplicaException("snapshot: path " + content.path() + " (expected: one inside the snapshot)");
-            }
-            extract(zip, content, target);
-        }
+        SnapshotManifest manifest = BackupFile.unpack(
+                file, read -> target(read, groupId, directory), new RocksFormat(directory.resolve("native")));
+        Path snapshot = target(manifest, groupId, directory);
         Directories.sync(snapshot);
         Directories.writeAtomically(
                 snapshot.resolve(SnapshotFiles.COMPLETE),
@@ -111,37 +97,12 @@ public final class SnapshotRestore {
         return new Restored(manifest.index(), manifest.revision(), manifest.groupId());
     }
 
-    private static void extract(ZipFile zip, SnapshotManifest.Content content, Path target) throws IOException {
-        Path parent = target.getParent();
-        if (parent != null) {
-            Files.createDirectories(parent);
+    private static Path target(SnapshotManifest manifest, UUID groupId, Path directory) {
+        if (manifest.groupId().equals(groupId.toString())) {
+            throw new ReplicaException("cluster id: " + groupId
+                    + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
+                    + " members of the two clusters never mix)");
         }
-        ZipEntry entry = zip.getEntry(SnapshotWriter.STATE + content.path());
-        if (entry == null) {
-            throw new ReplicaException("snapshot: file " + content.path() + " is missing");
-        }
-        try (InputStream in = zip.getInputStream(entry)) {
-            Files.copy(in, target);
-        } catch (ZipException e) {
-            throw new ReplicaException("snapshot: file " + content.path() + " is damaged: " + e.getMessage(), e);
-        }
-        try (InputStream in = Files.newInputStream(target)) {
-            String found = SnapshotManifest.sha256(in);
-            if (Files.size(target) != content.bytes() || !found.equals(content.sha256())) {
-                throw new ReplicaException("snapshot: file " + content.path() + " is damaged: SHA-256 " + found
-                        + " (expected: " + content.sha256() + ")");
-            }
-        }
-    }
-
-    private static byte[] read(ZipFile zip, String name) throws IOException {
-        ZipEntry entry = zip.getEntry(name);
-        if (entry == null) {
-            throw new ReplicaException(
-                    "snapshot: no " + name + " in " + zip.getName() + " (expected: a snapshot file)");
-        }
-        try (InputStream in = zip.getInputStream(entry)) {
-            return in.readAllBytes();
-        }
+        return directory.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());
     }
 }

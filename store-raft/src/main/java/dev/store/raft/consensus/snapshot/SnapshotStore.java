@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -46,6 +47,7 @@ public final class SnapshotStore implements StateMachineStorage {
 
     private final Path directory;
     private final Path work;
+    private final SnapshotChecks checks;
     private final SnapshotPins pins = new SnapshotPins();
     private final Object changing = new Object();
     private volatile @Nullable Snapshot latest;
@@ -53,7 +55,9 @@ public final class SnapshotStore implements StateMachineStorage {
     /** Guarded by {@link #changing}. */
     private boolean handedOver;
 
-    public SnapshotStore(Path dataDirectory) {
+    /** @param onDamage is called when one of this member's snapshots turns out to be damaged */
+    public SnapshotStore(Path dataDirectory, StateFormat format, Consumer<String> onDamage) {
+        this.checks = new SnapshotChecks(this, format, onDamage);
         this.directory = dataDirectory.resolve("snapshots");
         this.work = dataDirectory.resolve("snapshots-tmp");
     }
@@ -160,6 +164,34 @@ public final class SnapshotStore implements StateMachineStorage {
         return latest;
     }
 
+    public SnapshotChecks checks() {
+        return checks;
+    }
+
+    public Path dataDirectory() {
+        return parent(directory);
+    }
+
+    /** The snapshot directories in a data directory. */
+    public static List<Path> list(Path dataDirectory) throws IOException {
+        return Directories.list(dataDirectory.resolve("snapshots")).stream()
+                .filter(entry -> index(entry) >= 0)
+                .toList();
+    }
+
+    /** The log index in the name of a snapshot's directory; -1 for any other name. */
+    public static long index(Path snapshot) {
+        Matcher name = NAME.matcher(snapshot.getFileName().toString());
+        return name.matches() ? Long.parseLong(name.group(2)) : -1;
+    }
+
+    /** Whether a snapshot has been neither deleted nor replaced. Waits for any change in progress. */
+    public boolean retains(Path snapshot) {
+        synchronized (changing) {
+            return !handedOver && Files.exists(snapshot);
+        }
+    }
+
     /** The snapshots that must not be deleted at the moment. */
     public SnapshotPins pins() {
         return pins;
@@ -201,7 +233,8 @@ public final class SnapshotStore implements StateMachineStorage {
         }
         Path marker = entry.resolve(SnapshotFiles.COMPLETE);
         long takenAt = Files.getLastModifiedTime(marker).toMillis();
-        long revision = Long.parseLong(Files.readString(marker).strip());
+        String text = Files.readString(marker, StandardCharsets.ISO_8859_1).strip();
+        long revision = text.matches("\\d{1,18}") ? Long.parseLong(text) : UNKNOWN_REVISION;
         return new Snapshot(entry, position, revision, new FileListSnapshotInfo(files, position), bytes, takenAt);
     }
 

@@ -5,23 +5,20 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
+import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.keyspace.LogPosition;
+import dev.store.raft.storage.DamageException;
+import dev.store.raft.storage.StorageException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.zip.Deflater;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * like any other, but reading and packing it does not block that thread.
  */
 public final class SnapshotWriter {
-    static final String MANIFEST = "MANIFEST";
-    static final String STATE = "state/";
+
     private static final int MAX_ATTEMPTS = 3;
 
     private final ReplicaOptions options;
     private final SnapshotStore snapshots;
     private final SnapshotRequests.Taker ratis;
     private final LongSupplier applied;
+    private final BooleanSupplier leaderless;
     private final Executor background;
     private final AtomicLong exports = new AtomicLong();
 
@@ -44,21 +41,24 @@ public final class SnapshotWriter {
      * Creates a writer for one member.
      *
      * @param applied supplies the member's applied index
+     * @param leaderless whether the member knows no leader, and so cannot learn which of its entries are committed
      */
     public SnapshotWriter(
             ReplicaOptions options,
             SnapshotStore snapshots,
             SnapshotRequests.Taker ratis,
             LongSupplier applied,
+            BooleanSupplier leaderless,
             Executor background) {
         this.options = options;
         this.snapshots = snapshots;
         this.ratis = ratis;
         this.applied = applied;
+        this.leaderless = leaderless;
         this.background = background;
     }
 
-    /** Writes a snapshot that includes every entry applied so far. */
+    /** Writes a snapshot that includes every entry applied so far. Without a leader, it includes the rest of the log too. */
     public CompletableFuture<SnapshotFile> write(Path file) {
         return write(file, applied.getAsLong(), 1);
     }
@@ -93,55 +93,43 @@ public final class SnapshotWriter {
                     ErrorCode.NOT_READY,
                     "snapshot not written: this member has no state yet; try again when it is ready");
         }
-        Path linked = options.dataDirectory().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
+        Path work = options.dataDirectory().resolve("snapshots-tmp").resolve("export-" + exports.incrementAndGet());
+        Path state = work.resolve("state");
         try (SnapshotPins.Pin pin = snapshots.pins().pin(snapshot.position())) {
             // Use private hard links, because a newer snapshot may replace this one meanwhile.
-            Directories.delete(linked);
-            Files.createDirectories(linked);
-            SnapshotFiles.copyState(snapshot.directory(), linked);
-            SnapshotManifest manifest = manifest(snapshot, linked);
-            zip(file, manifest, linked);
-            return new SnapshotFile(
-                    file, Files.size(file), new LogPosition(manifest.term(), manifest.index()), manifest.revision());
-        } catch (IOException e) {
+            Directories.delete(work);
+            Files.createDirectories(state);
+            SnapshotFiles.copyState(snapshot.directory(), state);
+            return packState(
+                    file,
+                    state,
+                    new LogPosition(
+                            snapshot.position().getTerm(), snapshot.position().getIndex()));
+        } catch (DamageException e) {
+            String damage = String.valueOf(e.getMessage())
+                    .replace(state.toString(), snapshot.directory().toString());
+            snapshots.checks().report(snapshot.directory(), damage);
+            throw failed(
+                    "member \"" + options.self().name() + "\" has damaged files: " + damage
+                            + "; save the snapshot from another member",
+                    e);
+        } catch (IOException | StorageException e) {
             throw failed(e.toString(), e);
         } finally {
-            deleteQuietly(linked);
+            deleteQuietly(work);
         }
     }
 
-    private SnapshotManifest manifest(SnapshotStore.Snapshot snapshot, Path state) throws IOException {
-        List<SnapshotManifest.Content> contents = new ArrayList<>();
-        for (Path path : Directories.files(state)) {
-            try (InputStream in = Files.newInputStream(path)) {
-                String name = state.relativize(path).toString().replace('\\', '/');
-                contents.add(new SnapshotManifest.Content(name, Files.size(path), SnapshotManifest.sha256(in)));
-            }
+    private SnapshotFile packState(Path file, Path state, LogPosition position) throws IOException {
+        StateFormat format = snapshots.checks().format();
+        String group = options.groupId().toString();
+        if (!leaderless.getAsBoolean()) {
+            return BackupFile.write(file, state, group, position, format);
         }
-        return new SnapshotManifest(
-                SnapshotManifest.FORMAT,
-                options.groupId().toString(),
-                snapshot.position().getTerm(),
-                snapshot.position().getIndex(),
-                snapshot.revision(),
-                contents);
-    }
-
-    private static void zip(Path file, SnapshotManifest manifest, Path state) throws IOException {
-        try (OutputStream out = Files.newOutputStream(file);
-                ZipOutputStream zip = new ZipOutputStream(out)) {
-            // The SST files are already compressed.
-            zip.setLevel(Deflater.BEST_SPEED);
-            zip.putNextEntry(new ZipEntry(MANIFEST));
-            zip.write(manifest.encode());
-            zip.closeEntry();
-            for (SnapshotManifest.Content content : manifest.files()) {
-                zip.putNextEntry(new ZipEntry(STATE + content.path()));
-                Files.copy(state.resolve(content.path()), zip);
-                zip.closeEntry();
-            }
-        }
-        Directories.syncOne(file);
+        format.inspectSnapshot(state, position.index());
+        Path complete = state.resolveSibling("complete");
+        Rescue.Replayed replayed = Rescue.applyLog(format, state, DataDirectory.logDirectory(options), complete);
+        return BackupFile.write(file, complete, group, replayed.position(), format);
     }
 
     private static void deleteQuietly(Path directory) {

@@ -56,7 +56,7 @@ class LogTailRepairTest {
     void soundFileIsLeftAsItIs() throws IOException {
         byte[] before = Files.readAllBytes(file);
 
-        LogTailRepair.repair(directory, "n1");
+        LogTailRepair.repair(directory);
 
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 14));
@@ -74,7 +74,7 @@ class LogTailRepairTest {
             }
             Files.write(file, torn);
 
-            LogTailRepair.repair(directory, "n1");
+            LogTailRepair.repair(directory);
 
             assertThat(LogTailRepair.indexes(file)).as("torn at %d", at).isEqualTo(indexes(5, 13));
             assertThat(Files.size(file)).isEqualTo(last);
@@ -88,7 +88,7 @@ class LogTailRepairTest {
         for (int at = last + 1; at < end; at++) {
             Files.write(file, Arrays.copyOf(sound, at));
 
-            LogTailRepair.repair(directory, "n1");
+            LogTailRepair.repair(directory);
 
             assertThat(LogTailRepair.indexes(file)).as("torn at %d", at).isEqualTo(indexes(5, 13));
         }
@@ -101,7 +101,7 @@ class LogTailRepairTest {
         Arrays.fill(torn, starts.get(9) + 3, end - 10, (byte) 0);
         Files.write(file, torn);
 
-        LogTailRepair.repair(directory, "n1");
+        LogTailRepair.repair(directory);
 
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 13));
     }
@@ -115,11 +115,11 @@ class LogTailRepairTest {
                 flipped[at] ^= 0x10;
                 Files.write(file, flipped);
 
-                assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
+                assertThatThrownBy(() -> LogTailRepair.repair(directory))
                         .as("record %d, byte %d", record, at)
                         .isInstanceOf(ReplicaException.class)
                         .hasMessageContaining("valid records follow")
-                        .hasMessageContaining("Remove member \"n1\"");
+                        .hasMessageContaining("may be lost on this member");
                 assertThat(Files.readAllBytes(file)).isEqualTo(flipped);
             }
         }
@@ -132,7 +132,7 @@ class LogTailRepairTest {
         Arrays.fill(torn, starts.get(6) + 2, starts.get(7) + 5, (byte) 0);
         Files.write(file, torn);
 
-        LogTailRepair.repair(directory, "n1");
+        LogTailRepair.repair(directory);
 
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 10));
     }
@@ -145,7 +145,7 @@ class LogTailRepairTest {
         for (long[] together : new long[][] {{11, 14}, {8, 13}, {12, 14}, {3, 4}}) {
             new SyncMarkerFile(directory).beforeSync(together[0], together[1]);
 
-            assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
+            assertThatThrownBy(() -> LogTailRepair.repair(directory))
                     .as("synced together: after %d up to %d", together[0], together[1])
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("valid records follow");
@@ -159,7 +159,7 @@ class LogTailRepairTest {
         Arrays.fill(torn, starts.get(0), starts.get(1) + 5, (byte) 0);
         Files.write(file, torn);
 
-        LogTailRepair.repair(directory, "n1");
+        LogTailRepair.repair(directory);
 
         assertThat(LogTailRepair.indexes(file)).isEmpty();
     }
@@ -172,11 +172,11 @@ class LogTailRepairTest {
             Arrays.fill(damaged, 0, zeroed, (byte) 0);
             Files.write(file, damaged);
 
-            assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
+            assertThatThrownBy(() -> LogTailRepair.repair(directory))
                     .as("%d bytes zeroed", zeroed)
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("log_inprogress_5")
-                    .hasMessageContaining("Remove member \"n1\"");
+                    .hasMessageContaining("may be lost on this member");
             assertThat(Files.readAllBytes(file)).isEqualTo(damaged);
         }
     }
@@ -186,7 +186,7 @@ class LogTailRepairTest {
         for (byte[] fresh : List.of(new byte[0], new byte[5], new byte[PADDING])) {
             Files.write(file, fresh);
 
-            LogTailRepair.repair(directory, "n1");
+            LogTailRepair.repair(directory);
 
             assertThat(Files.readAllBytes(file)).isEqualTo(fresh);
         }
@@ -197,7 +197,7 @@ class LogTailRepairTest {
         byte[] sound = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(sound, end - 1));
 
-        LogTailRepair.repair(directory, "n1");
+        LogTailRepair.repair(directory);
 
         Path kept = directory.resolve("cut-log_inprogress_5-" + starts.get(9));
         assertThat(Files.readAllBytes(kept)).isEqualTo(Arrays.copyOfRange(sound, starts.get(9), end - 1));
@@ -217,7 +217,7 @@ class LogTailRepairTest {
         torn.put(sound).put(large, 0, large.length - 1_000);
         Files.write(file, torn.array());
 
-        LogTailRepair.repair(directory, "n1");
+        LogTailRepair.repair(directory);
 
         assertThat(LogTailRepair.indexes(file)).isEqualTo(indexes(5, 14));
     }
@@ -239,7 +239,7 @@ class LogTailRepairTest {
             System.arraycopy(next, 0, damaged, end, next.length);
             Files.write(file, damaged);
 
-            assertThatThrownBy(() -> LogTailRepair.repair(directory, "n1"))
+            assertThatThrownBy(() -> LogTailRepair.repair(directory))
                     .as(kind.toString())
                     .isInstanceOf(ReplicaException.class)
                     .hasMessageContaining("valid records follow from byte " + end);

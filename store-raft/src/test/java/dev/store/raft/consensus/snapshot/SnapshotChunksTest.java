@@ -109,7 +109,12 @@ class SnapshotChunksTest {
         FileListSnapshotInfo snapshot = new FileListSnapshotInfo(
                 List.of(files).stream().map(file -> new FileInfo(file, null)).toList(), position);
         return new SnapshotChunks(
-                "id", snapshot, directory, SnapshotChunks.buffers(), InstallSnapshotRequestProto::getDefaultInstance);
+                "id",
+                snapshot,
+                directory,
+                SnapshotChunks.buffers(),
+                InstallSnapshotRequestProto::getDefaultInstance,
+                file -> {});
     }
 
     /** The array that backs a chunk. */

@@ -28,7 +28,7 @@ class SnapshotStoreTest {
 
     @BeforeEach
     void open() throws IOException {
-        store = new SnapshotStore(data);
+        store = new SnapshotStore(data, new RocksFormat(data), damage -> {});
         store.open();
     }
 

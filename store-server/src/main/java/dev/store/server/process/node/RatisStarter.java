@@ -1,6 +1,5 @@
 package dev.store.server.process.node;
 
-import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaException;
@@ -9,10 +8,11 @@ import dev.store.raft.ReplicaOptions.Location;
 import dev.store.raft.ReplicaOptions.Storage;
 import dev.store.raft.ReplicaOptions.Timings;
 import dev.store.raft.consensus.CrashLoopGuard;
-import dev.store.raft.consensus.FatalHandler;
+import dev.store.raft.consensus.DamageHandler;
 import dev.store.raft.consensus.RatisReplica;
 import dev.store.raft.consensus.ReplicaDependencies;
 import dev.store.raft.consensus.ReplicaDependencies.WatchFeed;
+import dev.store.raft.consensus.snapshot.RocksFormat;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.EntryGuard;
 import dev.store.raft.keyspace.Keyspace;
@@ -25,6 +25,7 @@ import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
 import dev.store.raft.watch.RingWatchHub;
 import dev.store.raft.watch.WatchOptions;
+import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.OutOfMemoryWatchdog;
@@ -39,9 +40,8 @@ import java.util.concurrent.Executor;
 
 /** Assembles a replica from Ratis, RocksDB, the watch hub and the lease keeper. */
 public final class RatisStarter implements ReplicaStarter {
-    private static boolean rocksDbLoaded;
 
-    private final FatalHandler fatal;
+    private final DamageHandler fatal;
     private final Executor background;
     private final RecordFeed records;
 
@@ -52,21 +52,22 @@ public final class RatisStarter implements ReplicaStarter {
      * @param background deletes compacted history from storage
      * @param records the feed that is started with the replica, and receives every change
      */
-    public RatisStarter(FatalHandler fatal, Executor background, RecordFeed records) {
+    public RatisStarter(DamageHandler fatal, Executor background, RecordFeed records) {
         this.fatal = fatal;
         this.background = background;
         this.records = records;
     }
 
     @Override
-    public Replica start(ServerSettings settings, MemberClients members) {
+    public Replica start(ServerSettings settings, GrpcMembers members) {
+        Path library = settings.node().data().resolve("native");
         CrashLoopGuard inFlight = new CrashLoopGuard(
                 settings.node().data().resolve("applying"), settings.raft().stepOver());
         ReplicaDependencies dependencies = new ReplicaDependencies(
                 members,
                 (directory, applied, leases) -> {
                     // The data directory is locked by now, so no other node is unpacking the library there.
-                    loadRocksDb(settings.node().data().resolve("native"));
+                    NativeLibrary.loadOnce(library);
                     return openKeyspace(directory, applied, leases, inFlight);
                 },
                 source -> {
@@ -77,6 +78,9 @@ public final class RatisStarter implements ReplicaStarter {
                 new LeaderLeaseKeeper(System::nanoTime),
                 Clock.systemUTC(),
                 fatal,
+                new ReplicaDependencies.Repair(
+                        new RocksFormat(library),
+                        () -> CallbackPort.open(settings.client().listen(), members)),
                 ServerVersion.current());
         try {
             return RatisReplica.open(options(settings), dependencies);
@@ -91,16 +95,26 @@ public final class RatisStarter implements ReplicaStarter {
     }
 
     private Keyspace openKeyspace(Path directory, AppliedListener applied, LeaseObserver leases, EntryGuard entries) {
-        RocksStore store = RocksStore.open(directory, StorageOptions.DEFAULT, problem -> fatal.fatal(problem, null));
-        return StoredKeyspace.open(
-                store,
-                new StoredKeyspace.Observers(
-                        applied,
-                        leases,
-                        background,
-                        failure -> fatal.fatal("cannot delete compacted history from " + directory, failure),
-                        entries),
-                Runtime.getRuntime().maxMemory() / 8);
+        RocksStore store = RocksStore.open(
+                directory,
+                StorageOptions.DEFAULT,
+                failure -> fatal.fatal(String.valueOf(failure.getMessage()), failure),
+                fatal::found);
+        try {
+            return StoredKeyspace.open(
+                    store,
+                    new StoredKeyspace.Observers(
+                            applied,
+                            leases,
+                            background,
+                            failure -> fatal.fatal("cannot delete compacted history from " + directory, failure),
+                            entries),
+                    Runtime.getRuntime().maxMemory() / 8);
+        } catch (RuntimeException e) {
+            // A repair opens a new database under the same name in this process.
+            store.close();
+            throw e;
+        }
     }
 
     private static ReplicaOptions options(ServerSettings settings) {
@@ -124,14 +138,6 @@ public final class RatisStarter implements ReplicaStarter {
                         settings.snapshot().keepLogEntries(),
                         settings.snapshot().keepLogBytes()),
                 ReplicaOptions.Batching.DEFAULT);
-    }
-
-    /** A process loads the library once, so further nodes in the same JVM need not unpack its 17 MB. */
-    private static synchronized void loadRocksDb(Path directory) {
-        if (!rocksDbLoaded) {
-            NativeLibrary.load(directory);
-            rocksDbLoaded = true;
-        }
     }
 
     private static List<PeerAddress> initialMembers(ServerSettings settings, PeerAddress self) {
