@@ -15,6 +15,7 @@ import java.util.List;
  * @param lastIndex the index of that entry; -1 if the log is empty
  * @param mayStartEmpty the founding members that, as far as this member knows, can keep their id with an empty data
  *     directory
+ * @param founding the history that its data belongs to
  */
 public record FollowerStatus(
         String member,
@@ -23,7 +24,8 @@ public record FollowerStatus(
         long sinceHeartbeatMs,
         long lastTerm,
         long lastIndex,
-        List<String> mayStartEmpty) {
+        List<String> mayStartEmpty,
+        FoundingId founding) {
     public FollowerStatus {
         mayStartEmpty = List.copyOf(mayStartEmpty);
     }
@@ -34,9 +36,26 @@ public record FollowerStatus(
         this(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, List.of());
     }
 
+    /** A response without a founding id, as from an older version. */
+    public FollowerStatus(
+            String member,
+            long term,
+            String leader,
+            long sinceHeartbeatMs,
+            long lastTerm,
+            long lastIndex,
+            List<String> mayStartEmpty) {
+        this(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, mayStartEmpty, FoundingId.UNKNOWN);
+    }
+
     /** A copy with another {@link #mayStartEmpty}. */
     public FollowerStatus withMayStartEmpty(List<String> members) {
-        return new FollowerStatus(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, members);
+        return new FollowerStatus(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, members, founding);
+    }
+
+    /** A copy with another {@link #founding}. */
+    public FollowerStatus withFounding(FoundingId id) {
+        return new FollowerStatus(member, term, leader, sinceHeartbeatMs, lastTerm, lastIndex, mayStartEmpty, id);
     }
 
     /** Whether it follows the same leader in the same term as another member. */

@@ -7,6 +7,12 @@ public interface MemberClients {
     /** Error detail that marks a call as refused by a member that enforces access control, and therefore has state. */
     String UNKNOWN_CALLER = "unknown_caller";
 
+    /** Error detail with the {@link FoundingId} of a member that refused a call from another history. */
+    String FOUNDING_ID = "founding_id";
+
+    /** Applies a check to all calls from and to other members. The replica calls this before its first call. */
+    default void checkFounding(FoundingCheck check) {}
+
     /**
      * Returns the client for the member at an endpoint, without blocking. If the member is unreachable, the calls fail:
      * with {@code UNREACHABLE} if the call was certainly not received, and with {@code OUTCOME_UNKNOWN} if a proposal

@@ -18,6 +18,7 @@ import java.util.UUID;
  * @param timings the election and proposal timeouts
  * @param storage the sizes that control the log and snapshots
  * @param batching how proposals are batched into log entries
+ * @param founding when an empty data directory may found a cluster
  */
 public record ReplicaOptions(
         PeerAddress self,
@@ -26,7 +27,8 @@ public record ReplicaOptions(
         Location location,
         Timings timings,
         Storage storage,
-        Batching batching) {
+        Batching batching,
+        FoundingPolicy founding) {
 
     public ReplicaOptions {
         Objects.requireNonNull(self, "self");
@@ -39,6 +41,18 @@ public record ReplicaOptions(
                     + self.name()
                     + "\" among them)");
         }
+    }
+
+    /** Uses the default for {@code founding}. */
+    public ReplicaOptions(
+            PeerAddress self,
+            UUID groupId,
+            List<PeerAddress> initialMembers,
+            Location location,
+            Timings timings,
+            Storage storage,
+            Batching batching) {
+        this(self, groupId, initialMembers, location, timings, storage, batching, FoundingPolicy.DEFAULT);
     }
 
     /** Returns options with the defaults for a low-latency network. */

@@ -130,7 +130,8 @@ public final class StoreServer implements AutoCloseable {
         forwarding = new ForwardingService(memberService::serve, threads.eventLoops());
         grpc.addInternal(forwarding);
         health = new HealthMonitor(replica, grpc.services());
-        lazyHttp = new LazyHttpServer(routes.add(new HealthProbes(replica, health)));
+        lazyHttp =
+                new LazyHttpServer(routes.add(new HealthProbes(replica, health, members.guard()::meetsAnotherHistory)));
         grpc.enableHttp(lazyHttp.handover()).add(health.service());
         ServerReflectionServices.services().forEach(grpc::add);
         port = grpc.start();

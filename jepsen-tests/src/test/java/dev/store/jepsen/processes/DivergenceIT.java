@@ -58,7 +58,7 @@ class DivergenceIT {
                 .contains(
                         "FATAL: stopping at once: the state of member \"" + odd.name() + "\" differs from the others'")
                 .contains("2 of 3 voters")
-                .contains("Remove the member from the cluster, empty its data directory");
+                .contains("Keep the data directory");
         assertThat(process.read(cluster.leader(), "divergence/k")).isPresent();
         odd.start();
         assertThat(odd.awaitExit(Await.TIMEOUT)).isEqualTo(DATA_REFUSED);

@@ -90,8 +90,7 @@ final class DivergenceCheck {
         }
         core.fatal(
                 "the state of member \"" + core.options().self().name() + "\" differs from the others': " + details
-                        + ". Remove the member from the cluster, empty its data directory "
-                        + core.options().dataDirectory() + ", and add it again",
+                        + ". " + DataDirectory.REPLACEMENT_ADVICE,
                 null);
     }
 

@@ -58,7 +58,7 @@ final class LocalMember implements MemberCalls {
     private final UnaryOperator<List<Long>> renewable;
     private final Membership membership;
     private final VoterStatus voters;
-    private final Supplier<List<String>> mayStartEmpty;
+    private final Supplier<FollowerStatus> followerStatus;
     private final Supplier<StatusResponse> status;
 
     LocalMember(Dependencies dependencies) {
@@ -73,7 +73,7 @@ final class LocalMember implements MemberCalls {
         this.renewable = dependencies.renewable();
         this.membership = dependencies.membership();
         this.voters = dependencies.voters();
-        this.mayStartEmpty = dependencies.mayStartEmpty();
+        this.followerStatus = dependencies.followerStatus();
         this.status = dependencies.status();
     }
 
@@ -94,7 +94,7 @@ final class LocalMember implements MemberCalls {
             UnaryOperator<List<Long>> renewable,
             Membership membership,
             VoterStatus voters,
-            Supplier<List<String>> mayStartEmpty,
+            Supplier<FollowerStatus> followerStatus,
             Supplier<StatusResponse> status) {}
 
     @Override
@@ -119,7 +119,7 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<FollowerStatus> followerStatus() {
-        return CompletableFuture.completedFuture(voters.ownFollowerStatus().withMayStartEmpty(mayStartEmpty.get()));
+        return CompletableFuture.completedFuture(followerStatus.get());
     }
 
     @Override

@@ -27,6 +27,7 @@ import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
+import dev.store.raft.consensus.transport.OwnFounding;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.v1.CheckpointLeases;
@@ -121,11 +122,11 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.disk = new DiskSpace(options.dataDirectory());
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = new EmptyStart(options, dependencies.members(), dependencies.fatal()::restart);
-        emptyStart.beforeRatis(snapshots.latest() != null);
+        OwnFounding founding = emptyStart.beforeRatis(snapshots.latest());
 
         this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, this);
         Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
-        this.raft = new RaftPort(options, raftDirectory, appenders, machine, dependencies.members());
+        this.raft = new RaftPort(options, raftDirectory, appenders, machine, dependencies.members(), founding);
         Duration electionMax = options.timings().electionMax();
         VoterStatus voters = new VoterStatus(raft::division, raft.endpoints());
         this.readIndex = new ReadIndex(
@@ -206,7 +207,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 ids -> holder.with(state -> restored.renewable(state, ids)),
                 membership,
                 voters,
-                () -> FounderRules.mayStartEmpty(raft.division(), appenders),
+                () -> FounderRules.response(voters, raft, appenders),
                 () -> upkeep.explain(
                         damage.explain(status.response(watches.hub().size())))));
     }

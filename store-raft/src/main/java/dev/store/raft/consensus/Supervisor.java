@@ -134,8 +134,8 @@ final class Supervisor {
 
     private String removedMessage() {
         return "member \"" + core.options().self().name()
-                + "\" was removed from the cluster. To add it again, empty its data directory "
-                + core.options().dataDirectory() + ", start it to join, and add it as a learner";
+                + "\" was removed from the cluster. To add it again, move its data directory "
+                + core.options().dataDirectory() + " aside, start it to join, and add it as a learner";
     }
 
     private static boolean dead(LifeCycle.State state) {

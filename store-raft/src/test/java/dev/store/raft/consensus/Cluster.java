@@ -9,6 +9,7 @@ import dev.store.api.v1.LogFigures;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.raft.FoundingCheck;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,6 +63,7 @@ public final class Cluster implements AutoCloseable {
     volatile BiFunction<String, MemberCalls, MemberCalls> calls = (name, itself) -> itself;
 
     private final Partition partition = new Partition();
+    private final Map<String, FoundingCheck> foundings = new ConcurrentHashMap<>();
 
     Cluster(Path directory) {
         this.directory = directory;
@@ -164,6 +167,10 @@ public final class Cluster implements AutoCloseable {
         if (node != null) {
             node.replica().close();
         }
+    }
+
+    FoundingCheck founding(String name) {
+        return Objects.requireNonNull(foundings.get(name));
     }
 
     Partition partition() {
@@ -322,12 +329,21 @@ public final class Cluster implements AutoCloseable {
         }
 
         @Override
+        public void checkFounding(FoundingCheck check) {
+            foundings.put(from, check);
+        }
+
+        @Override
         public MemberCalls at(String clientEndpoint) {
             String to = clientEndpoint.substring("client-of-".length(), clientEndpoint.indexOf(':'));
             Node node = nodes.get(to);
             if (node == null || !address(to).clientEndpoint().equals(clientEndpoint) || partition.cut(from, to)) {
                 return UnreachableMember.member(
                         new StoreException(ErrorCode.UNREACHABLE, "member \"" + to + "\" cannot be reached"));
+            }
+            String refusal = founding(to).refusal(from, founding(from).id());
+            if (refusal != null) {
+                return UnreachableMember.member(new StoreException(ErrorCode.UNREACHABLE, refusal));
             }
             return calls.apply(to, node.replica().localCalls());
         }

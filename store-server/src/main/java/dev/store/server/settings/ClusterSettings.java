@@ -1,5 +1,6 @@
 package dev.store.server.settings;
 
+import dev.store.raft.FoundingPolicy;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
@@ -7,6 +8,7 @@ import dev.store.server.core.settings.SettingsSection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -19,8 +21,10 @@ import java.util.function.Function;
  * @param id the id of its Raft group
  * @param members the voters of a new cluster; empty for a single-node cluster, or to join an existing one
  * @param join whether to wait to be added to an existing cluster
+ * @param founding when a node with an empty data directory may found a cluster
  */
-public record ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
+public record ClusterSettings(
+        String name, UUID id, List<InitialMember> members, boolean join, FoundingPolicy founding) {
     static final SettingsSection SECTION = new SettingsSection("cluster");
     private static final Setting<String> NAME = SECTION.setting(
             "name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
@@ -45,10 +49,30 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
             "Start with an empty data directory and wait to be added to an existing cluster."
                     + " cluster.members must be empty.");
 
+    private static final Setting<String> FOUNDING = SECTION.setting(
+            "founding",
+            SettingType.oneOf("majority", "all", "never"),
+            "majority",
+            "When a node with an empty data directory may found a new cluster. majority: together with a majority of"
+                    + " cluster.members. all: only after all of them have responded that they have no data. never: it"
+                    + " only joins an existing cluster, like etcd's initial-cluster-state=existing.");
+    private static final Setting<List<Endpoint>> WITNESSES = SECTION.setting(
+            "founding-witnesses",
+            SettingType.listOf("addresses", Endpoint::parse),
+            "",
+            "Client addresses of further nodes that may have the cluster's data, each as host:port. Before it founds"
+                    + " a cluster, a node asks them as it asks cluster.members.");
+
+    private static final int MAX_WITNESSES = 64;
     private static final int MAX_MEMBERS = 31;
 
     public ClusterSettings {
         members = List.copyOf(members);
+    }
+
+    /** Uses the default for {@code founding}. */
+    public ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
+        this(name, id, members, join, FoundingPolicy.DEFAULT);
     }
 
     ClusterSettings(SettingValues values) {
@@ -56,7 +80,12 @@ public record ClusterSettings(String name, UUID id, List<InitialMember> members,
                 values.get(NAME),
                 values.getOr(ID, () -> derivedId(values.get(NAME))),
                 values.get(MEMBERS),
-                values.get(JOIN));
+                values.get(JOIN),
+                new FoundingPolicy(
+                        FoundingPolicy.Mode.valueOf(values.get(FOUNDING).toUpperCase(Locale.ROOT)),
+                        values.get(WITNESSES).stream().map(Endpoint::toString).toList()));
+        int witnesses = founding.witnesses().size();
+        values.check(witnesses <= MAX_WITNESSES, WITNESSES, witnesses, "at most " + MAX_WITNESSES);
         values.check(members.size() <= MAX_MEMBERS, MEMBERS, members.size(), "at most " + MAX_MEMBERS);
         values.check(!join || members.isEmpty(), MEMBERS, members, "none together with cluster.join: true");
         Set<String> seen = new HashSet<>();

@@ -3,6 +3,7 @@ package dev.store.raft.consensus.datadir;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -17,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,12 @@ public final class DataDirectory implements AutoCloseable {
     static final String IDENTITY = "IDENTITY";
     static final String LOCK = "LOCK";
     public static final String DIVERGED = "DIVERGED";
+
+    /** What to do with a directory that cannot be used. It may hold the last copy of the data. */
+    public static final String REPLACEMENT_ADVICE =
+            "Keep the data directory; `store snapshot save FILE --from-data DIR`"
+                    + " makes a backup from it. If the other members have a leader and your data, move the directory aside and"
+                    + " start the member with a new one";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
@@ -81,6 +90,15 @@ public final class DataDirectory implements AutoCloseable {
         return raftDirectory(options.dataDirectory())
                 .resolve(options.groupId().toString())
                 .resolve("current");
+    }
+
+    /** Ratis' copy of the last applied configuration; one without members if it is missing or unreadable. */
+    public static RaftConfigurationProto appliedConfiguration(ReplicaOptions options) {
+        try (InputStream in = Files.newInputStream(logDirectory(options).resolve("raft-meta.conf"))) {
+            return LogEntryProto.parseFrom(in).getConfigurationEntry();
+        } catch (IOException e) {
+            return RaftConfigurationProto.getDefaultInstance();
+        }
     }
 
     /**
@@ -163,8 +181,7 @@ public final class DataDirectory implements AutoCloseable {
         if (Files.exists(directory.resolve(DIVERGED))) {
             throw new ReplicaException("data directory " + directory
                     + ": its state differs from that of the other members ("
-                    + Files.readString(directory.resolve(DIVERGED)).strip() + "). Remove member \""
-                    + options.self().name() + "\" from the cluster, empty the directory, and add the member again");
+                    + Files.readString(directory.resolve(DIVERGED)).strip() + "). " + REPLACEMENT_ADVICE);
         }
     }
 

@@ -21,6 +21,17 @@ public final class RatisInternals {
         }
     }
 
+    /** Sets a field that a class declares. */
+    public static void write(Object target, Class<?> declaredBy, String field, Object value) {
+        try {
+            Field found = declaredBy.getDeclaredField(field);
+            found.setAccessible(true);
+            found.set(target, value);
+        } catch (ReflectiveOperationException e) {
+            throw changed(declaredBy, field, e);
+        }
+    }
+
     /** Calls a method without arguments. */
     public static Object call(Object target, String method) {
         try {

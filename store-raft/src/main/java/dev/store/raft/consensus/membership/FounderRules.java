@@ -3,6 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.raft.FollowerStatus;
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.Appenders;
+import dev.store.raft.consensus.replication.RaftPort;
 import java.util.Collection;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
@@ -42,11 +43,15 @@ public final class FounderRules {
         REPLACEMENT
     }
 
-    /**
-     * This member's response: the founding members that may, from its point of view, start with an empty data
-     * directory.
-     */
-    public static List<String> mayStartEmpty(RaftServer.Division division, Appenders appenders) {
+    /** This member's response to a node with an empty data directory. */
+    public static FollowerStatus response(VoterStatus voters, RaftPort raft, Appenders appenders) {
+        return voters.ownFollowerStatus()
+                .withMayStartEmpty(mayStartEmpty(raft.division(), appenders))
+                .withFounding(raft.recipientCheck().founding().id());
+    }
+
+    /** The founding members that may, from this member's point of view, start with an empty data directory. */
+    private static List<String> mayStartEmpty(RaftServer.Division division, Appenders appenders) {
         RaftConfiguration configuration = division.getRaftConf();
         RaftPeerId leader = division.getInfo().getLeaderId();
         // Without a leader, the current term is over too.
@@ -89,9 +94,12 @@ public final class FounderRules {
      * Evaluates the responses.
      *
      * @param founders the number of founding members, including this one
-     * @param responses from the other founding members, as far as they responded
+     * @param all the responses of the other nodes, as far as they responded
      */
-    static Verdict evaluate(String self, int founders, Collection<FollowerStatus> responses) {
+    static Verdict evaluate(String self, int founders, Collection<FollowerStatus> all) {
+        // A cluster that is still forming has no data, and may need this founder for its first commit.
+        List<FollowerStatus> responses =
+                all.stream().filter(other -> !other.founding().isForming()).toList();
         List<FollowerStatus> withLog =
                 responses.stream().filter(other -> other.lastIndex() >= 0).toList();
         if (withLog.stream().anyMatch(other -> !other.mayStartEmpty().contains(self))) {
@@ -100,9 +108,11 @@ public final class FounderRules {
         if (founders == 2 ? !withLog.isEmpty() : hasConfirmedLeader(founders, withLog)) {
             return Verdict.FOUNDER;
         }
-        // A member that has just installed a snapshot has a leader but no log.
+        // A member has no log just after it has installed a snapshot, or was restored.
         return withLog.isEmpty()
-                        && responses.stream().allMatch(other -> other.leader().isEmpty())
+                        && responses.stream()
+                                .allMatch(other -> other.leader().isEmpty()
+                                        && !other.founding().exists())
                 ? Verdict.NO_CLUSTER_SEEN
                 : Verdict.INCONCLUSIVE;
     }

@@ -2,6 +2,7 @@ package dev.store.raft.consensus.membership;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.FoundingId;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
@@ -9,6 +10,7 @@ import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.Appenders;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.transport.Endpoints;
+import dev.store.raft.consensus.transport.OwnFounding;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.MoveChange;
@@ -88,7 +90,8 @@ public final class Membership {
             requireNew(address, now);
             return reconfiguration.set(
                     now,
-                    now.with(RaftPort.as(RaftPeerRole.LISTENER, RaftPort.peer(id, address))),
+                    now.with(RaftPort.as(
+                            RaftPeerRole.LISTENER, OwnFounding.with(foundingId(now), RaftPort.peer(id, address)))),
                     "the node could not be reached or did not catch up; was it started to join, and is"
                             + " it running at "
                             + address.raftEndpoint() + "?");
@@ -215,8 +218,8 @@ public final class Membership {
     }
 
     /**
-     * Writes the addresses that members have announced into the configuration, if they differ. Called periodically on
-     * the leader.
+     * Writes the addresses that members have announced into the configuration, if they differ, and the founding id if a
+     * member lacks it, as after an upgrade. Called periodically on the leader.
      *
      * <p>Ratis 3.3.0 treats a configuration with the same ids and priorities as unchanged
      * (RaftConfigurationImpl.hasNoChange). So all priorities are changed together, which favors no member, and are then
@@ -224,20 +227,26 @@ public final class Membership {
      */
     void updateAddresses() {
         ClusterConfiguration now = configuration();
+        FoundingId founding = foundingId(now);
         boolean right = now.all().stream()
                 .allMatch(peer -> peer.getPriority() == 0
+                        && OwnFounding.idOf(List.of(peer)).equals(founding)
                         && raft.endpoints().announcedOf(peer).equals(Endpoints.of(peer)));
         if (right || !updatingAddresses.compareAndSet(false, true)) {
             return;
         }
         int priority = now.all().stream().allMatch(peer -> peer.getPriority() == 0) ? 1 : 0;
-        UnaryOperator<RaftPeer> there =
-                peer -> raft.endpoints().announcedOf(peer).of(peer, priority);
+        UnaryOperator<RaftPeer> there = peer ->
+                OwnFounding.with(founding, raft.endpoints().announcedOf(peer).of(peer, priority));
         ClusterConfiguration next = new ClusterConfiguration(
                 now.voters().stream().map(there).toList(),
                 now.learners().stream().map(there).toList());
-        LOG.info("updating the members' addresses in the configuration: {}", next.all());
+        LOG.info("updating the members' addresses and founding id in the configuration: {}", next.all());
         finish(reconfiguration.set(now, next, "the change was not accepted"));
+    }
+
+    private FoundingId foundingId(ClusterConfiguration now) {
+        return raft.recipientCheck().founding().idAfter(now.all());
     }
 
     /**

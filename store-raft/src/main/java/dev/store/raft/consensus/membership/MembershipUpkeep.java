@@ -83,6 +83,7 @@ public final class MembershipUpkeep {
     /** Adds to a status why there is no leader, and which members are being replaced. */
     public StatusResponse explain(StatusResponse status) {
         StatusResponse.Builder explained = missing.explain(status).toBuilder();
+        explained.addAllProblems(raft.recipientCheck().problems()).addAllProblems(emptyStart.problems());
         for (String name : replacer.names()) {
             explained.addMembersBeingReplaced(name);
             explained.addProblems("member \"" + name + "\" is being replaced and does not vote until it has caught up");

@@ -5,14 +5,12 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.transport.Endpoints;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 record OwnEndpointsFile(Endpoints set, Endpoints listed) {
     private static final String FILE = "PLACE";
-    /** Ratis' copy of the last applied configuration. */
-    private static final String CONFIGURATION = "raft-meta.conf";
 
     /** Reads the file; null if it is missing or invalid. */
     static @Nullable OwnEndpointsFile read(Path dataDirectory) {
@@ -53,13 +49,7 @@ record OwnEndpointsFile(Endpoints set, Endpoints listed) {
      * none.
      */
     static Map<String, Endpoints> listed(ReplicaOptions options) {
-        RaftConfigurationProto configuration;
-        try (InputStream in =
-                Files.newInputStream(DataDirectory.logDirectory(options).resolve(CONFIGURATION))) {
-            configuration = LogEntryProto.parseFrom(in).getConfigurationEntry();
-        } catch (IOException e) {
-            return Map.of();
-        }
+        RaftConfigurationProto configuration = DataDirectory.appliedConfiguration(options);
         Map<String, Endpoints> endpoints = new HashMap<>();
         for (List<RaftPeerProto> peers : List.of(configuration.getPeersList(), configuration.getListenersList())) {
             peers.forEach(peer -> endpoints.put(

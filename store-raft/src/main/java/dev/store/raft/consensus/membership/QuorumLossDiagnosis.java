@@ -3,6 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FollowerStatus;
+import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
@@ -136,8 +137,10 @@ final class QuorumLossDiagnosis {
                                 followerStatus.leader(), trouble(voter, followerStatus), followerStatus.lastIndex())
                         : new VoterResponse(
                                 "",
-                                "does not respond at "
-                                        + raft.endpoints().of(voter).client() + reason(failure),
+                                GrpcErrors.fromGrpc(failure).details().containsKey(MemberClients.FOUNDING_ID)
+                                        ? "belongs to another history"
+                                        : "does not respond at "
+                                                + raft.endpoints().of(voter).client() + reason(failure),
                                 -1));
     }
 

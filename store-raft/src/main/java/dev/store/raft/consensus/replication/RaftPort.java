@@ -1,5 +1,6 @@
 package dev.store.raft.consensus.replication;
 
+import dev.store.raft.FoundingId;
 import dev.store.raft.MemberClients;
 import dev.store.raft.MemberTls;
 import dev.store.raft.NamedThreads;
@@ -15,6 +16,8 @@ import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.transport.KnownEndpoints;
 import dev.store.raft.consensus.transport.LinkDialer;
+import dev.store.raft.consensus.transport.LostEntriesCheck;
+import dev.store.raft.consensus.transport.OwnFounding;
 import dev.store.raft.consensus.transport.PeerCalls;
 import dev.store.raft.consensus.transport.PeerEncryption;
 import dev.store.raft.consensus.transport.PeerExecutor;
@@ -76,26 +79,36 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private volatile boolean started;
 
     public RaftPort(
-            ReplicaOptions options, Path raftDirectory, Appenders appenders, StateMachine machine, MemberClients others)
+            ReplicaOptions options,
+            Path raftDirectory,
+            Appenders appenders,
+            StateMachine machine,
+            MemberClients others,
+            OwnFounding founding)
             throws IOException {
         this.endpoints = new KnownEndpoints(others);
         this.groupId = RaftGroupId.valueOf(options.groupId());
         this.self = RaftPeerId.valueOf(DataDirectory.raftId(options.dataDirectory()));
+        FoundingId proposal = founding.idAfter(List.of());
         // A joining node starts as the only learner of a private configuration, so it never starts an election. It
         // learns the real members from the leader's log. With Ratis' empty group it would be a follower, start an
         // election when it loses the leader, and be ordered to shut down.
         List<RaftPeer> peers = options.initialMembers().isEmpty() || !RaftIds.isName(self.toString())
                 ? List.of(as(RaftPeerRole.LISTENER, peer(self, options.self())))
-                : options.initialMembers().stream().map(this::peer).toList();
+                : options.initialMembers().stream()
+                        .map(member -> OwnFounding.with(proposal, peer(member)))
+                        .toList();
         this.appends = new PeerExecutor(new NamedThreads("peer-calls-" + self));
-        this.recipientCheck = new RecipientCheck(self, this::mayHaveLostEntries);
+        this.recipientCheck = new RecipientCheck(
+                self, groupId, this::mayHaveLostEntries, founding, new LostEntriesCheck(self, this::lastIndex));
         PeerCalls.handleResponsesInline();
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
-        this.links = new LinkDialer(self.toString(), calls.clientSslContext(), peer -> endpoints
-                .of(peer)
-                .raft());
+        this.links =
+                new LinkDialer(self.toString(), calls.clientSslContext(), recipientCheck.stamps(), peer -> endpoints
+                        .of(peer)
+                        .raft());
         Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls, links);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
@@ -108,6 +121,8 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         this.guarded = AppenderGrpcFactory.guardedServer(parameters);
         calls.serveLinks(guarded);
         this.division = server.getDivision(groupId);
+        founding.follow(division);
+        recipientCheck.stamps().install(server.getServerRpc());
         this.routes = new PeerRoutes(server.getServerRpc());
         if (tls != null) {
             tls.whenRevoked(routes::renew);
@@ -125,6 +140,14 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         return division.getInfo().isAlive()
                 && division.getRaftLog().getNextIndex() == 0
                 && division.getRaftConf().getCurrentPeers().size() > 2;
+    }
+
+    private long lastIndex() {
+        return division.getInfo().isAlive()
+                ? Math.max(
+                        division.getRaftLog().getNextIndex() - 1,
+                        division.getRaftLog().getSnapshotIndex())
+                : -1;
     }
 
     private boolean follows() {

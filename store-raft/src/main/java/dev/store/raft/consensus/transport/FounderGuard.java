@@ -1,12 +1,11 @@
 package dev.store.raft.consensus.transport;
 
+import dev.store.raft.FoundingId;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * acknowledged anything to it.
  *
  * <p>The winner can lose its leadership before its first entry reaches anyone. It is then the only member with a log,
- * and only it can be elected. Its next vote request therefore opens the guard too.
+ * and only it can be elected. A candidate whose {@link FoundingId} shows that it has never seen a commit therefore counts
+ * as one with an empty log. A winner of an older version sends no id, and is recognized by the term of its last entry.
  */
 public final class FounderGuard {
     private static final int MAX_CANDIDATES = 64;
@@ -29,14 +29,29 @@ public final class FounderGuard {
     private final Map<ByteString, Long> emptyCandidates = new HashMap<>();
 
     private volatile boolean closed;
-    private ByteString group = ByteString.EMPTY;
+
+    /** Whether {@code cluster.founding} and the data directory allow a first election now. */
+    private volatile boolean mayFound = true;
+
     private boolean clusterExists;
     private boolean retired;
 
     /** Starts blocking messages. Called before the Raft port opens. */
-    public synchronized void close(UUID groupId) {
-        group = RaftGroupId.valueOf(groupId).toByteString();
+    public synchronized void close() {
         closed = true;
+    }
+
+    public void allowFounding(boolean allowed) {
+        mayFound = allowed;
+    }
+
+    /** Whether this node may send a vote request. With an empty log, it would found a cluster if it won. */
+    synchronized boolean mayCampaign(RequestVoteRequestProto vote) {
+        return !hasEmptyLog(vote) || (mayFound && !clusterExists && !retired);
+    }
+
+    private static boolean hasEmptyLog(RequestVoteRequestProto vote) {
+        return vote.getCandidateLastEntry().getTerm() <= 0;
     }
 
     public boolean isClosed() {
@@ -80,22 +95,23 @@ public final class FounderGuard {
 
     /** Why a message from another member is refused; null if it is admitted. */
     @Nullable
-    String refusal(RaftRpcRequestProto header, Object message) {
-        return !closed || admits(header, message)
+    String refusal(RaftRpcRequestProto header, FoundingId sender, Object message) {
+        if (!mayFound && message instanceof RequestVoteRequestProto vote && hasEmptyLog(vote)) {
+            return "this node may not found a cluster now";
+        }
+        return !closed || admits(header, sender, message)
                 ? null
                 : "this node has an empty data directory and is checking whether it replaces a member";
     }
 
-    private synchronized boolean admits(RaftRpcRequestProto header, Object message) {
+    private synchronized boolean admits(RaftRpcRequestProto header, FoundingId sender, Object message) {
         if (retired || !closed) {
             return !retired;
         }
-        if (!header.getRaftGroupId().getId().equals(group)) {
-            // Another cluster that still knows this address says nothing about this one.
+        if (sender.isForming() && !mayFound) {
             return false;
         }
-        if (message instanceof RequestVoteRequestProto vote
-                && vote.getCandidateLastEntry().getTerm() <= 0) {
+        if (message instanceof RequestVoteRequestProto vote && (hasEmptyLog(vote) || sender.isForming())) {
             if (!vote.getPreVote() && emptyCandidates.size() < MAX_CANDIDATES) {
                 emptyCandidates.put(header.getRequestorId(), vote.getCandidateTerm());
             }
@@ -106,6 +122,12 @@ public final class FounderGuard {
                 || (message instanceof RequestVoteRequestProto vote && isFromFirstElection(vote))) {
             closed = false;
             return true;
+        }
+        if (sender.isForming()) {
+            // This leader has committed nothing, and may have been elected with a vote from before a restart of this
+            // node.
+            closed = clusterExists;
+            return !closed;
         }
         clusterExists = true;
         return false;

@@ -42,6 +42,7 @@ public final class LinkDialer implements Executor, AutoCloseable {
     private final ThreadFactory resolvers;
     private final @Nullable SslContext tls;
     private final Function<RaftPeer, String> addresses;
+    private final FoundingStamps stamps;
 
     /**
      * Creates a dialer. Its thread starts with the first link.
@@ -49,11 +50,13 @@ public final class LinkDialer implements Executor, AutoCloseable {
      * @param tls null to connect without TLS
      * @param addresses returns the host and port of a member's Raft port
      */
-    public LinkDialer(String member, @Nullable SslContext tls, Function<RaftPeer, String> addresses) {
+    public LinkDialer(
+            String member, @Nullable SslContext tls, FoundingStamps stamps, Function<RaftPeer, String> addresses) {
         this.loop = NettyUtils.newEventLoopGroup(member + "-link", 1, true);
         this.channels = new DefaultChannelGroup(loop.next());
         this.resolvers = new NamedThreads("link-dialer-" + member);
         this.tls = tls;
+        this.stamps = stamps;
         this.addresses = addresses;
     }
 
@@ -140,7 +143,7 @@ public final class LinkDialer implements Executor, AutoCloseable {
                 context.close();
             } else if (context.channel().isActive()) {
                 greeted = true;
-                listener.opened(new OpenLink(context.channel()));
+                listener.opened(new OpenLink(context.channel(), stamps));
             }
         }
 
@@ -156,10 +159,10 @@ public final class LinkDialer implements Executor, AutoCloseable {
         }
     }
 
-    private record OpenLink(Channel channel) implements Link {
+    private record OpenLink(Channel channel, FoundingStamps stamps) implements Link {
         @Override
         public void send(AppendEntriesRequestProto request) {
-            channel.writeAndFlush(LinkProtocol.frame(channel.alloc(), request), channel.voidPromise());
+            channel.writeAndFlush(LinkProtocol.frame(channel.alloc(), stamps.stamp(request)), channel.voidPromise());
         }
 
         @Override

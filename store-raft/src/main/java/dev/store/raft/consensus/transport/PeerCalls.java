@@ -89,6 +89,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
                 @Override
                 public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
                     builder.executor(responses).intercept(new SnapshotReplyOrder());
+                    FoundingStamps.configure(builder);
                 }
             }));
         }

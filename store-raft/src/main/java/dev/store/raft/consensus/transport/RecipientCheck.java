@@ -1,7 +1,9 @@
 package dev.store.raft.consensus.transport;
 
+import dev.store.raft.FoundingId;
 import dev.store.raft.consensus.datadir.RaftIds;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -11,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * directory. An old disk that is started in place of its successor must neither vote nor acknowledge entries for that
  * successor. Ratis 3.3.0 checks only the group id.
  *
- * <p>It also refuses to vote while this member has an empty data directory, and so cannot know what it has lost.
+ * <p>It also refuses the requests of another history, and refuses to vote while this member has an empty data directory
+ * and so cannot know what it has lost.
  */
 public final class RecipientCheck implements ServerInterceptor {
     /** Whether this member has an empty log, and other members may hold entries that it has lost. */
@@ -36,12 +40,26 @@ public final class RecipientCheck implements ServerInterceptor {
     private final ByteString id;
     private final ByteString name;
     private final FounderGuard founderGuard = new FounderGuard();
+    private final ByteString group;
+    private final OwnFounding founding;
+    private final FoundingStamps stamps;
+    private final LostEntriesCheck lostEntries;
     /** Since when a leader has been trying to add this node under its bare name; 0 if none is. */
     private volatile long addedByNameSince;
 
     private volatile boolean calledById;
 
-    public RecipientCheck(RaftPeerId self, BooleanSupplier mayHaveLostEntries) {
+    public RecipientCheck(
+            RaftPeerId self,
+            RaftGroupId group,
+            BooleanSupplier mayHaveLostEntries,
+            OwnFounding founding,
+            LostEntriesCheck lostEntries) {
+        this.group = group.toByteString();
+        this.founding = founding;
+        this.lostEntries = lostEntries;
+        this.stamps = new FoundingStamps(
+                founding, vote -> founderGuard.mayCampaign(vote) && !lostEntries.lacksLostEntries(vote));
         this.mayHaveLostEntries = mayHaveLostEntries;
         this.self = self;
         this.id = self.toByteString();
@@ -55,6 +73,21 @@ public final class RecipientCheck implements ServerInterceptor {
     public boolean addedByNameFor(Duration time) {
         long since = addedByNameSince;
         return since != 0 && !calledById && System.nanoTime() - since > time.toNanos();
+    }
+
+    public OwnFounding founding() {
+        return founding;
+    }
+
+    /** The counterpart of this check for outgoing requests. */
+    public FoundingStamps stamps() {
+        return stamps;
+    }
+
+    /** What the requests of other members have shown to be wrong. */
+    public List<String> problems() {
+        return Stream.concat(founding.problems().stream(), lostEntries.problems().stream())
+                .toList();
     }
 
     public FounderGuard founderGuard() {
@@ -91,26 +124,55 @@ public final class RecipientCheck implements ServerInterceptor {
     @Nullable
     String refusal(Object message) {
         RaftRpcRequestProto request = request(message);
-        if (request != null && !request.getReplyId().equals(id)) {
+        if (request == null) {
+            return null;
+        }
+        if (!request.getRaftGroupId().getId().equals(group)) {
+            // Another cluster that still knows this address says nothing about this one.
+            return "member " + self + " belongs to another cluster";
+        }
+        FoundingId sender = stamps.read(request);
+        boolean fromLeader =
+                message instanceof AppendEntriesRequestProto || message instanceof InstallSnapshotRequestProto;
+        String foreign = founding.raftRefusal(request, sender, fromLeader);
+        if (foreign != null) {
+            return "member " + self + " " + foreign;
+        }
+        String refusal = refusalWithinHistory(request, sender, message);
+        if (refusal == null && fromLeader && sender.committed()) {
+            founding.adopt(sender);
+        }
+        if (refusal == null && message instanceof AppendEntriesRequestProto append) {
+            lostEntries.inspect(append);
+        }
+        return refusal;
+    }
+
+    private @Nullable String refusalWithinHistory(RaftRpcRequestProto request, FoundingId sender, Object message) {
+        if (!request.getReplyId().equals(id)) {
             if (request.getReplyId().equals(name)) {
                 noteCallByName(message);
             }
             return "this is member " + self + " (expected: "
                     + request.getReplyId().toStringUtf8() + ")";
         }
-        if (request != null && !calledById) {
+        if (!calledById) {
             calledById = true;
         }
-        String undecided = request == null ? null : founderGuard.refusal(request, message);
+        String undecided = founderGuard.refusal(request, sender, message);
         if (undecided != null) {
             return undecided;
         }
+        if (message instanceof RequestVoteRequestProto vote && lostEntries.lacksLostEntries(vote)) {
+            return "member " + self + " has lost committed entries that the candidate lacks too";
+        }
         // Two members with empty logs may found a cluster. But a candidate with a log must get its votes from members
         // that still have theirs. Ratis 3.3.0 would count this vote while the candidate knows no commit index, as after
-        // each start (LeaderElection.waitForResults). The exception is a log that began while this process was running.
+        // each start (LeaderElection.waitForResults). The exception is the log of a cluster that is still forming.
         return message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0
                         && mayHaveLostEntries.getAsBoolean()
+                        && !sender.isForming()
                         && !founderGuard.isFromFirstElection(vote)
                 ? "member " + self
                         + " has an empty data directory, and does not vote until a leader has sent it the log"

@@ -96,7 +96,7 @@ class DataDirectoryTest {
         DataDirectory.markDiverged(directory, "at log index 7");
 
         refused("n1", CLUSTER, "at log index 7");
-        refused("n1", CLUSTER, "add the member again");
+        refused("n1", CLUSTER, "Keep the data directory");
     }
 
     @Test

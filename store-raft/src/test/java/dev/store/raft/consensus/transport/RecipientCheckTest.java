@@ -2,6 +2,8 @@ package dev.store.raft.consensus.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.FoundingId;
+import java.nio.file.Path;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -17,12 +19,19 @@ import org.junit.jupiter.api.Test;
 class RecipientCheckTest {
     private static final UUID GROUP = new UUID(1, 2);
 
-    private final RecipientCheck check = new RecipientCheck(RaftPeerId.valueOf("n2"), () -> true);
+    private static final RaftPeerId SELF = RaftPeerId.valueOf("n2");
+
+    private final RecipientCheck check = new RecipientCheck(
+            SELF,
+            RaftGroupId.valueOf(GROUP),
+            () -> true,
+            new OwnFounding(Path.of("unused"), FoundingId.UNKNOWN),
+            new LostEntriesCheck(SELF, () -> -1));
     private final FounderGuard guard = check.founderGuard();
 
     @BeforeEach
     void startUndecided() {
-        guard.close(GROUP);
+        guard.close();
     }
 
     private static RequestVoteRequestProto vote(String candidate, long term, long lastEntryTerm, boolean preVote) {

@@ -10,7 +10,9 @@ import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.Routes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -21,18 +23,32 @@ import java.util.function.Function;
 public final class HealthProbes implements HttpAdapter {
     private final Replica replica;
     private final HealthMonitor health;
+    private final BooleanSupplier meetsAnotherHistory;
 
     /** Creates the probes of a node. */
-    public HealthProbes(Replica replica, HealthMonitor health) {
+    public HealthProbes(Replica replica, HealthMonitor health, BooleanSupplier meetsAnotherHistory) {
         this.replica = replica;
         this.health = health;
+        this.meetsAnotherHistory = meetsAnotherHistory;
     }
 
     @Override
     public void open(Routes routes, AdapterCalls store) {
         routes.addPublic("/livez", probe("livez", ProbeState::liveness))
                 .addPublic("/startupz", probe("startupz", ProbeState::startup))
-                .addPublic("/readyz", probe("readyz", ProbeState::readiness));
+                .addPublic("/readyz", probe("readyz", this::readiness));
+    }
+
+    /** The side of a conflict between two histories that has a leader keeps serving. */
+    private List<ProbeCheck> readiness(ProbeState state) {
+        List<ProbeCheck> checks = new ArrayList<>(state.readiness());
+        if (meetsAnotherHistory.getAsBoolean()) {
+            checks.add(new ProbeCheck(
+                    "history",
+                    state.info().leader() != null,
+                    "a peer belongs to another history: the cluster was founded twice; see store status"));
+        }
+        return checks;
     }
 
     private HttpService probe(String name, Function<ProbeState, List<ProbeCheck>> checks) {

@@ -1,6 +1,7 @@
 package dev.store.server.core.peer;
 
 import dev.store.api.Limits;
+import dev.store.raft.FoundingCheck;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberClients;
 import dev.store.server.core.grpc.GrpcPort;
@@ -58,6 +59,11 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
     @Override
     public @Nullable NodeTls tls() {
         return tls;
+    }
+
+    @Override
+    public void checkFounding(FoundingCheck check) {
+        guard.checkFounding(check);
     }
 
     @Override

@@ -99,6 +99,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
                 .setLastTerm(following.lastTerm())
                 .setLastIndex(following.lastIndex())
                 .addAllMayStartEmpty(following.mayStartEmpty())
+                .setFoundingId(following.founding().toString())
                 .build()));
     }
 

@@ -10,6 +10,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FollowerStatus;
+import dev.store.raft.FoundingId;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
@@ -57,6 +58,7 @@ final class RemoteMember implements MemberCalls {
     private final String endpoint;
     private final MemberGrpc.MemberFutureStub stub;
     private final PeerSettings timeouts;
+    private final ClusterGuard guard;
     private final Forwarder writes;
 
     /** Reads have their own stream, with their own timeout, so that they do not queue behind commands. */
@@ -68,6 +70,7 @@ final class RemoteMember implements MemberCalls {
                 .withInterceptors(new DetachedContextInterceptor())
                 .withCallCredentials(guard);
         this.timeouts = timeouts;
+        this.guard = guard;
         ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
                 .withInterceptors(new DetachedContextInterceptor())
                 .withCallCredentials(guard);
@@ -128,7 +131,8 @@ final class RemoteMember implements MemberCalls {
                         response.getSilentMs(),
                         response.getLastTerm(),
                         response.getLastIndex(),
-                        response.getMayStartEmptyList()));
+                        response.getMayStartEmptyList(),
+                        FoundingId.parse(response.getFoundingId())));
     }
 
     @Override
@@ -213,6 +217,7 @@ final class RemoteMember implements MemberCalls {
 
     private StoreException error(Throwable failure, ErrorCode ifLost) {
         StoreException error = GrpcErrors.fromGrpc(failure);
+        guard.noteFailure(error);
         boolean lost =
                 switch (error.code()) {
                     case CONNECTION_LOST, DEADLINE_EXCEEDED, CANCELED -> true;

@@ -137,7 +137,8 @@ public final class RatisStarter implements ReplicaStarter {
                         settings.snapshot().interval(),
                         settings.snapshot().keepLogEntries(),
                         settings.snapshot().keepLogBytes()),
-                ReplicaOptions.Batching.DEFAULT);
+                ReplicaOptions.Batching.DEFAULT,
+                settings.cluster().founding());
     }
 
     private static List<PeerAddress> initialMembers(ServerSettings settings, PeerAddress self) {

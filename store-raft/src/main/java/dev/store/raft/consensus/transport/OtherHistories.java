@@ -1,0 +1,50 @@
+package dev.store.raft.consensus.transport;
+
+import dev.store.raft.FoundingId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Remembers and logs the members of other histories that this member has met recently. */
+final class OtherHistories {
+    private static final Logger LOG = LoggerFactory.getLogger(OtherHistories.class);
+
+    /** Each member calls the voters every three seconds. */
+    private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int MAX_MEMBERS = 32;
+    private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
+
+    /** By member name. Guarded by this. */
+    private final Map<String, Meeting> meetings = new TreeMap<>();
+
+    private record Meeting(String problem, long atNanos) {}
+
+    synchronized void met(String member, FoundingId theirs, FoundingId ours) {
+        expire();
+        String name = NAME.matcher(member).matches() ? member : "?";
+        if (meetings.size() == MAX_MEMBERS && !meetings.containsKey(name)) {
+            return;
+        }
+        String problem = "member \"" + name + "\" belongs to another history of this cluster (its founding id: "
+                + theirs.describe() + "; this member's: " + ours.describe() + "). The cluster was founded twice, and"
+                + " the two exchange no data. Keep all data directories, and back up each side with `store snapshot"
+                + " save FILE --stale`; see \"Two histories\" in docs/operations/cluster.md";
+        if (meetings.put(name, new Meeting(problem, System.nanoTime())) == null) {
+            LOG.error("{}", problem);
+        }
+    }
+
+    synchronized List<String> problems() {
+        expire();
+        return meetings.values().stream().map(Meeting::problem).toList();
+    }
+
+    private void expire() {
+        meetings.values().removeIf(meeting -> System.nanoTime() - meeting.atNanos > EXPIRY_NANOS);
+    }
+}

@@ -1,0 +1,181 @@
+package dev.store.raft.consensus.transport;
+
+import dev.store.raft.FoundingCheck;
+import dev.store.raft.FoundingId;
+import dev.store.raft.ReplicaOptions;
+import dev.store.raft.consensus.datadir.DataDirectory;
+import dev.store.raft.consensus.datadir.FoundingFile;
+import dev.store.raft.consensus.datadir.RaftIds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks this member's {@link FoundingId}, and refuses members that have another one.
+ *
+ * <p>The id is part of the Raft configuration, in each peer's data stream address, which Store does not otherwise use.
+ * Every founder starts with its own random id. A leader's first entry is its configuration, so Raft chooses one id,
+ * whichever elections fail. Older versions replicate the field without reading it.
+ *
+ * <p>The id is final once that entry is committed. A leader accepts no write before that, and a follower stores its
+ * leader's final id before it handles the request. A member with a proposed id therefore has no write to lose.
+ */
+public final class OwnFounding implements FoundingCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnFounding.class);
+
+    private final Path directory;
+    private final OtherHistories others = new OtherHistories();
+
+    /** What is known without the running log. Written under this object's lock, and never after it is final. */
+    private volatile FoundingId stored;
+
+    private volatile RaftServer.@Nullable Division division;
+
+    OwnFounding(Path directory, FoundingId stored) {
+        this.directory = directory;
+        this.stored = stored;
+    }
+
+    /**
+     * Reads the id of a data directory, before Ratis starts.
+     *
+     * @param snapshot the position of the latest snapshot; null if there is none
+     */
+    public static OwnFounding open(ReplicaOptions options, @Nullable TermIndex snapshot) throws IOException {
+        OwnFounding own = new OwnFounding(options.dataDirectory(), FoundingFile.read(options.dataDirectory()));
+        List<RaftPeer> applied = ProtoUtils.toRaftPeers(
+                DataDirectory.appliedConfiguration(options).getPeersList());
+        if (!applied.isEmpty()) {
+            FoundingId id = idOf(applied);
+            // A snapshot comes with its sender's latest configuration, in which an upgrade's id may be uncommitted.
+            own.adopt(id.isKnown() && !id.isUpgraded() ? id : FoundingId.UPGRADED);
+        } else if (snapshot != null) {
+            own.adopt(FoundingId.restored(snapshot.getIndex()));
+        }
+        return own;
+    }
+
+    /** Reads the configurations of this division from now on. */
+    public void follow(RaftServer.Division started) {
+        division = started;
+    }
+
+    /** Returns a copy of a peer that carries an id in a configuration. */
+    public static RaftPeer with(FoundingId id, RaftPeer peer) {
+        return RaftPeer.newBuilder(peer).setDataStreamAddress(id.toString()).build();
+    }
+
+    /** The id that the peers of a configuration carry. A peer that an older version has added carries none. */
+    public static FoundingId idOf(Collection<RaftPeer> peers) {
+        return peers.stream()
+                .map(peer -> FoundingId.parse(peer.getDataStreamAddress()))
+                .filter(FoundingId::isFinal)
+                .findFirst()
+                .orElse(FoundingId.UNKNOWN);
+    }
+
+    /** The id for the configuration that follows one with these peers. It is drawn now if the cluster has none. */
+    public FoundingId idAfter(Collection<RaftPeer> peers) {
+        FoundingId own = id();
+        if (own.isFinal()) {
+            return own;
+        }
+        FoundingId proposed = idOf(peers);
+        return proposed.isKnown() ? proposed : own.draw();
+    }
+
+    @Override
+    public FoundingId id() {
+        RaftServer.Division raft = division;
+        if (stored.isFinal() || raft == null || raft.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
+            return stored;
+        }
+        // In this order: a configuration that was read first might be truncated before its index is committed.
+        long committed = raft.getRaftLog().getLastCommittedIndex();
+        RaftConfiguration configuration = raft.getRaftConf();
+        if (configuration.getLogEntryIndex() < 0) {
+            return stored;
+        }
+        FoundingId logged = idOf(configuration.getCurrentPeers());
+        if (configuration.getLogEntryIndex() <= committed) {
+            adopt(logged.isKnown() ? logged : FoundingId.UPGRADED);
+        }
+        return stored.committed() || !logged.isKnown() ? stored : logged.proposed();
+    }
+
+    /** Stores an id, unless this member has a final one. */
+    void adopt(FoundingId id) {
+        if (stored.isFinal() || stored.equals(id)) {
+            return;
+        }
+        synchronized (this) {
+            if (stored.isFinal()) {
+                return;
+            }
+            if (id.isFinal()) {
+                save(id);
+            }
+            stored = id;
+        }
+    }
+
+    private void save(FoundingId id) {
+        try {
+            FoundingFile.write(directory, id);
+            LOG.info("founding id: {}", id);
+        } catch (IOException e) {
+            // The configuration has the id too, so the next start tries again.
+            LOG.warn("cannot write {}: {}", directory.resolve(FoundingFile.NAME), e.toString());
+        }
+    }
+
+    @Override
+    public @Nullable String refusal(String member, FoundingId theirs) {
+        FoundingId ours = id();
+        if (!ours.differsFrom(theirs) || ours.yieldsTo(theirs) || theirs.yieldsTo(ours)) {
+            return null;
+        }
+        others.met(member, theirs, ours);
+        return difference(ours, theirs);
+    }
+
+    /**
+     * Returns why a Raft request is refused; null if it is admitted. The loser of a first election is not reported as
+     * another history, but it exchanges no votes with the winner's members until a leader has replaced its log.
+     */
+    @Nullable
+    String raftRefusal(RaftRpcRequestProto header, FoundingId theirs, boolean fromLeader) {
+        FoundingId ours = id();
+        if (!ours.differsFrom(theirs) || (fromLeader && ours.yieldsTo(theirs))) {
+            return null;
+        }
+        String reported = refusal(RaftIds.name(header.getRequestorId().toStringUtf8()), theirs);
+        return reported == null ? difference(ours, theirs) : reported;
+    }
+
+    private static String difference(FoundingId ours, FoundingId theirs) {
+        return "belongs to another history of this cluster (its founding id: " + ours.describe() + "; the caller's: "
+                + theirs.describe() + ")";
+    }
+
+    @Override
+    public boolean meetsAnotherHistory() {
+        return !problems().isEmpty();
+    }
+
+    /** One line for each member of another history. */
+    public List<String> problems() {
+        return others.problems();
+    }
+}
