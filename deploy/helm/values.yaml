@@ -13,7 +13,7 @@ image:
 
 # The number of pods. Changing it never changes the membership; `store member` does that.
 replicas: 3
-# The first this many pods form a new cluster. Further pods wait for `store member add`.
+# The first this many pods form a new cluster, once all pods run and none has data. Further pods wait for `store member add`.
 # In a running cluster, raise it only after these pods have become voters.
 initialMembers: 3
 # The setting cluster.name, which cannot be changed later. Default: NAME.

@@ -7,6 +7,13 @@
 {{- end -}}
 {{- end -}}
 
+{{/* The value of cluster.founding-witnesses: the pods that are not in cluster.members. */}}
+{{- define "store.witnesses" -}}
+{{- range $n, $i := untilStep (int .Values.initialMembers) (int .Values.replicas) 1 -}}
+{{ if $n }},{{ end }}{{ include "store.name" $ }}-{{ $i }}.{{ include "store.memberDomain" $ }}:7400
+{{- end -}}
+{{- end -}}
+
 {{/* The fields that a member's container shares with the one that restores a backup. It ends inside volumeMounts. */}}
 {{- define "store.memberContainer" -}}
 {{ include "store.container" . }}

@@ -22,7 +22,7 @@ access:
 {{/* store.yaml. The HTTP and DNS ports are off by default; the client port also serves HTTP. */}}
 {{- define "store.settings" -}}
 {{- $fixed := include "store.fixedSettings" . | fromYaml -}}
-{{- $perPod := list "node.name" "client.advertise" "raft.advertise" "cluster.members" "cluster.join" -}}
+{{- $perPod := list "node.name" "client.advertise" "raft.advertise" "cluster.members" "cluster.join" "cluster.founding-witnesses" -}}
 {{- range $section, $keys := .Values.settings -}}
   {{- range $key, $_ := $keys -}}
     {{- if or (dig $section $key "" $fixed) (has (printf "%s.%s" $section $key) $perPod) -}}

@@ -7,3 +7,5 @@ data:
     {{- include "store.settings" . | nindent 4 }}
   providers.yaml: |
     {{- include "store.providers" . | nindent 4 }}
+  # Not in store.yaml, so that a change of replicas restarts no pod.
+  witnesses: {{ print (include "store.witnesses" .) "\n" | quote }}
