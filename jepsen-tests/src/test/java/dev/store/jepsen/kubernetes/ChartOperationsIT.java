@@ -84,46 +84,46 @@ class ChartOperationsIT {
     }
 
     @Test
-void emptyPodsNeverFoundASecondCluster() throws IOException {
-try (ChartRelease release = new ChartRelease()) {
-release.deploy("--set=replicas=1,initialMembers=1");
-start(release, 0);
-release.asRoot(0, "store put greeting hello");
-release.member(0).stop();
+    void emptyPodsNeverFoundASecondCluster() throws IOException {
+        try (ChartRelease release = new ChartRelease()) {
+            release.deploy("--set=replicas=1,initialMembers=1");
+            start(release, 0);
+            release.asRoot(0, "store put greeting hello");
+            release.member(0).stop();
 
-release.deploy("--set=replicas=3,initialMembers=3");
-awaitLog(release.startMember(1), "founds no cluster until");
-awaitLog(release.startMember(2), "founds no cluster until");
-start(release, 0);
-for (int ordinal : List.of(1, 2)) {
-awaitLog(release.member(ordinal), "the cluster already exists");
-release.member(ordinal).close();
-add(release, ordinal);
-}
+            release.deploy("--set=replicas=3,initialMembers=3");
+            awaitLog(release.startMember(1), "founds no cluster until");
+            awaitLog(release.startMember(2), "founds no cluster until");
+            start(release, 0);
+            for (int ordinal : List.of(1, 2)) {
+                awaitLog(release.member(ordinal), "the cluster already exists");
+                release.member(ordinal).close();
+                add(release, ordinal);
+            }
 
-// The only founder learns from the other pods that the cluster exists.
-release.deploy("--set=initialMembers=1");
-release.loseVolume(0);
-start(release, 0);
-assertThat(release.asRoot(0, "store get greeting")).isEqualTo("hello");
-}
-}
+            // The only founder learns from the other pods that the cluster exists.
+            release.deploy("--set=initialMembers=1");
+            release.loseVolume(0);
+            start(release, 0);
+            assertThat(release.asRoot(0, "store get greeting")).isEqualTo("hello");
+        }
+    }
 
-@Test
-void onlyFounderStartsOnceTheOtherPodsRespond() throws IOException {
-try (ChartRelease release = new ChartRelease()) {
-release.deploy("--set=replicas=2,initialMembers=1");
-awaitLog(release.startMember(0), "founds no cluster until");
-release.startMember(1);
-release.member(0).awaitProbe("readinessProbe");
-}
-}
+    @Test
+    void onlyFounderStartsOnceTheOtherPodsRespond() throws IOException {
+        try (ChartRelease release = new ChartRelease()) {
+            release.deploy("--set=replicas=2,initialMembers=1");
+            awaitLog(release.startMember(0), "founds no cluster until");
+            release.startMember(1);
+            release.member(0).awaitProbe("readinessProbe");
+        }
+    }
 
-private static void awaitLog(ContainerProcess pod, String text) {
-Await.until(Await.TIMEOUT, text, () -> pod.log().contains(text));
-}
+    private static void awaitLog(ContainerProcess pod, String text) {
+        Await.until(Await.TIMEOUT, text, () -> pod.log().contains(text));
+    }
 
-@Test
+    @Test
     void restartKeepsAChangedPasswordAndMode() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             release.deploy("--set=replicas=1,initialMembers=1");

@@ -61,11 +61,14 @@ class ChartValuesIT {
     }
 
     @Test
-void emptyPodsWaitForAllOtherPods() {
-assertThat(Helm.run(directory, "template", "store", Helm.CHART, "--set=replicas=5").output()).contains("--cluster.founding='all'").containsPattern("witnesses: .store-3[^,]*:7400,store-4[^,]*:7400");
-}
+    void emptyPodsWaitForAllOtherPods() {
+        assertThat(Helm.run(directory, "template", "store", Helm.CHART, "--set=replicas=5")
+                        .output())
+                .contains("--cluster.founding='all'")
+                .containsPattern("witnesses: .store-3[^,]*:7400,store-4[^,]*:7400");
+    }
 
-@Test
+    @Test
     void defaultImageHasTheVersionOfThisBuild() {
         Matcher image = Pattern.compile("image: \"localhost/store:(.*)\"")
                 .matcher(Helm.run(directory, "template", "store", Helm.CHART).output());

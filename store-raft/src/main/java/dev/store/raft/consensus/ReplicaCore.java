@@ -92,6 +92,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         StartRepair repair = new StartRepair(options, dependencies);
         try {
             StartChecks.requireFreePort(options.location().raftListen());
+            // Only a majority of the same history may justify a repair.
+            dependencies.members().checkFounding(OwnFounding.open(options, null));
             repair.run();
             core = new ReplicaCore(options, dependencies, dataDirectory);
             core.start();

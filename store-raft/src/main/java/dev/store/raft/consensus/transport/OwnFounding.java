@@ -10,13 +10,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +55,10 @@ public final class OwnFounding implements FoundingCheck {
      */
     public static OwnFounding open(ReplicaOptions options, @Nullable TermIndex snapshot) throws IOException {
         OwnFounding own = new OwnFounding(options.dataDirectory(), FoundingFile.read(options.dataDirectory()));
-        List<RaftPeer> applied = ProtoUtils.toRaftPeers(
-                DataDirectory.appliedConfiguration(options).getPeersList());
+        List<RaftPeerProto> applied =
+                DataDirectory.appliedConfiguration(options).getPeersList();
         if (!applied.isEmpty()) {
-            FoundingId id = idOf(applied);
+            FoundingId id = first(applied.stream().map(RaftPeerProto::getDataStreamAddress));
             // A snapshot comes with its sender's latest configuration, in which an upgrade's id may be uncommitted.
             own.adopt(id.isKnown() && !id.isUpgraded() ? id : FoundingId.UPGRADED);
         } else if (snapshot != null) {
@@ -78,8 +79,11 @@ public final class OwnFounding implements FoundingCheck {
 
     /** The id that the peers of a configuration carry. A peer that an older version has added carries none. */
     public static FoundingId idOf(Collection<RaftPeer> peers) {
-        return peers.stream()
-                .map(peer -> FoundingId.parse(peer.getDataStreamAddress()))
+        return first(peers.stream().map(RaftPeer::getDataStreamAddress));
+    }
+
+    private static FoundingId first(Stream<String> fields) {
+        return fields.map(FoundingId::parse)
                 .filter(FoundingId::isFinal)
                 .findFirst()
                 .orElse(FoundingId.UNKNOWN);
