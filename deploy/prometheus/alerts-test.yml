@@ -277,7 +277,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "n1 has a fault: disk_stalled"
-              description: "`store status` has the details. Compare store_raft_sync_seconds and store_peer_round_trip_seconds between the members."
+              description: "`store status` has the details. Compare the sync times and round trips of the members."
   - name: StoreManyElections
     interval: 1m
     input_series:

@@ -61,7 +61,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has a fault: {{ $labels.cause }}"
-          description: "`store status` has the details. Compare store_raft_sync_seconds and store_peer_round_trip_seconds between the members."
+          description: "`store status` has the details. Compare the sync times and round trips of the members."
       - alert: StoreManyElections
         expr: max by (job) (changes(store_raft_term[15m])) > 3
         for: 1m
