@@ -84,3 +84,16 @@ test("a killed node is reported with advice, and its own console catches up afte
     ]);
     await expect(page.getByText(/not responding|is unknown|Unreachable/)).toHaveCount(0);
 });
+
+test("the overview names the fault of a member", async ({ page, open }) => {
+    await page.route("**/maintenance/cluster-status", async (route) => {
+        const json = await call("maintenance/cluster-status", {});
+        json.members[0].status?.problems.push("disk: a sync has not completed for 9 s");
+        json.members[1].status?.problems.push("network: cannot call the client port of the leader node3");
+        await route.fulfill({ json });
+    });
+    await open("");
+    await expect(health(page)).toContainText("The disk hangs on node1");
+    await expect(health(page)).toContainText("The network has a fault on node2");
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+});

@@ -1,5 +1,6 @@
 package dev.store.raft.consensus;
 
+import dev.store.api.v1.StatusResponse;
 import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
@@ -210,8 +211,13 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 membership,
                 voters,
                 () -> FounderRules.response(voters, raft, appenders),
-                () -> upkeep.explain(
-                        damage.explain(status.response(watches.hub().size())))));
+                this::statusResponse));
+    }
+
+    private StatusResponse statusResponse() {
+        StatusResponse response = damage.explain(status.response(watches.hub().size()));
+        // A member with a hung disk also loses its leader, which would be blamed on the network.
+        return progress.isBypassed() ? response : upkeep.explain(response);
     }
 
     private Proposer newProposer(String name) {

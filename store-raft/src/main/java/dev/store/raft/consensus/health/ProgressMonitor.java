@@ -11,6 +11,7 @@ import dev.store.raft.consensus.replication.Appenders;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.v1.HealthReport;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,7 @@ public final class ProgressMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProgressMonitor.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     private final Dependencies member;
     private final RaftPort raft;
@@ -54,7 +56,8 @@ public final class ProgressMonitor {
     private volatile SelfDiagnosis diagnosis = SelfDiagnosis.HEALTHY;
     private volatile CompletableFuture<String> reportedLeader = new CompletableFuture<>();
 
-    /** Used only by the checking thread. */
+    // Used only by the checking thread.
+    private final Map<ReplicaHealth.Fault, Long> loggedAt = new EnumMap<>(ReplicaHealth.Fault.class);
     private long noContactChecks;
 
     /**
@@ -126,13 +129,13 @@ public final class ProgressMonitor {
                 .sorted()
                 .toList();
         SelfDiagnosis next = SelfDiagnosis.of(cluster, noContactChecks, oneWay);
-        if (!next.faults().keySet().equals(diagnosis.faults().keySet())) {
-            String name = RaftIds.name(raft.id());
-            next.faults().values().forEach(text -> LOG.warn("member {}: {}", name, text));
-            if (next.faults().isEmpty()) {
-                LOG.info("member {}: the disk and the network work normally again", name);
+        long now = System.nanoTime();
+        loggedAt.values().removeIf(at -> now - at > LOG_INTERVAL.toNanos());
+        next.faults().forEach((fault, text) -> {
+            if (loggedAt.putIfAbsent(fault, now) == null) {
+                LOG.warn("member {}: {}", RaftIds.name(raft.id()), text);
             }
-        }
+        });
         diagnosis = next;
     }
 
@@ -177,6 +180,11 @@ public final class ProgressMonitor {
     /** Whether the cluster makes progress without this member, so that its subscribers should move. */
     public boolean isLeftBehind() {
         return diagnosis.leftBehind();
+    }
+
+    /** Whether this member's disk is stalled while the cluster commits without it. */
+    public boolean isBypassed() {
+        return diagnosis.bypassed();
     }
 
     /** An index that is known to be committed. Ratis' own commit index never exceeds what this member has synced. */

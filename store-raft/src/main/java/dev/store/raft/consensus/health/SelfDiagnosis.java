@@ -51,7 +51,7 @@ record SelfDiagnosis(Map<Fault, String> faults, boolean unready, boolean leftBeh
             faults.put(
                     Fault.NO_REPLICATION,
                     "network: receives nothing from the leader " + RaftIds.name(leader.orElseThrow())
-                            + "; check that it can reach this member's Raft port");
+                            + " on the Raft port");
         } else if (!oneWay.isEmpty()) {
             faults.put(
                     Fault.PEER_UNREACHABLE,

@@ -289,6 +289,7 @@ public final class Membership {
             if (!raft.division().getRaftConf().getPreviousPeers().isEmpty()) {
                 throw reconfiguration.busy();
             }
+            recoverMatchIndex(target);
             LOG.info("transferring leadership to {}", RaftIds.name(target));
             LeadershipTransfer transfer = new LeadershipTransfer(raft.self(), target, name.isEmpty(), term());
             return raft.transferLeadership(target, transferTimeoutMs).handle((reply, failure) -> {
@@ -308,6 +309,17 @@ public final class Membership {
         } catch (IOException e) {
             return CompletableFuture.failedFuture(new StoreException(
                     ErrorCode.NO_LEADER, "no leader: this member is starting or stopping", Map.of(), e));
+        }
+    }
+
+    /**
+     * Makes up for an acknowledgement that was lost with a connection. Ratis waits until the target has acknowledged the
+     * last entry, but heartbeats report only the commit index, and no entry follows during a transfer.
+     */
+    private void recoverMatchIndex(RaftPeerId target) {
+        FollowerInfo state = follower(target);
+        if (state != null) {
+            state.updateMatchIndex(Math.min(state.getCommitIndex(), state.getNextIndex() - 1));
         }
     }
 

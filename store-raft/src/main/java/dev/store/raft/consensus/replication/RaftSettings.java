@@ -104,6 +104,8 @@ public final class RaftSettings {
         Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(storage.segmentBytes()));
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(8L << 20));
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(Proposer.ENTRY_LIMIT_BYTES));
+        // The eight requests in flight must fit into the queue of a follower's log writer, which holds 4,096 entries.
+        Log.Appender.setBufferElementLimit(p, 400);
         Log.Appender.setInstallSnapshotEnabled(p, true);
         Log.Appender.setWaitTimeMin(p, TimeDuration.valueOf(1, TimeUnit.MILLISECONDS));
         // The log must not grow for as long as a member is down; that member catches up from a snapshot. The state

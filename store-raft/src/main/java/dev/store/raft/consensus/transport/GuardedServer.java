@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * interceptor cannot do this, because it never sees the completion of a request whose stream has broken.
  */
 public final class GuardedServer implements InvocationHandler {
+    /** Shorter than the time after which a leader gives up on its requests in flight, and sends more. */
+    private static final long STALLED_MS = 4_000;
+
     private final RaftServer server;
     private final DurableAppends appends = new DurableAppends(new LocalFollower());
     private volatile RaftServer.@Nullable Division division;
@@ -89,10 +93,24 @@ public final class GuardedServer implements InvocationHandler {
         return known;
     }
 
+    /**
+     * Refuses entries while the log writer is stalled. Ratis 3.3.0 waits for room in the writer's queue with the log's
+     * lock held, which would block every status request, and with it an event loop. The delay paces the leader's retries.
+     */
+    private static CompletableFuture<AppendEntriesReplyProto> refuseLater() {
+        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
+                .execute(() -> reply.completeExceptionally(new IOException("the disk is stalled")));
+        return reply;
+    }
+
     private final class LocalFollower implements DurableAppends.Follower {
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
             if (request.getEntriesCount() > 0) {
+                if (NoRatisMetrics.tasks(division().getRaftLog()).pendingMillis() >= STALLED_MS) {
+                    return refuseLater();
+                }
                 PromotionDeadlock.prevent(division(), request);
             }
             return server.appendEntriesAsync(request);

@@ -76,7 +76,7 @@ public abstract class RequestStream<Q, A> extends ResponseStream<A> implements S
     protected StatusRuntimeException stopped() {
         return GrpcErrors.toGrpc(new StoreException(
                 ErrorCode.NOT_READY,
-                "the member is stopping, or has no contact with a leader (expected: a retry on another member)"));
+                "the member is stopping, or does not keep up with a leader (expected: a retry on another member)"));
     }
 
     /** Whether the stream closes once the client has closed its sending side and all responses are written. */
