@@ -38,6 +38,7 @@ spec:
           containers:
             - name: backup
               {{- include "store.container" . | nindent 14 }}
+              # It unpacks each backup into the volume at /tmp to verify it, and counts only verified backups.
               command: [store-backup, /var/backups/store]
               resources: {{- toYaml .Values.backup.resources | nindent 16 }}
               env:

@@ -52,6 +52,14 @@ class BackupScriptTest {
     }
 
     @Test
+    void theBackupDirectoryIsUsedIfTheTemporaryOneFails() throws Exception {
+        Script.write(
+                root.resolve("store"), "[ $2 = save ] || [ \"${TMPDIR:-}\" = \"${3%/*}\" ] || exit 6\n" + stub("new"));
+        assertThat(backUp("1").exitCode()).isZero();
+        assertThat(backups().toFile().list()).hasSize(2);
+    }
+
+    @Test
     void aDamagedNewBackupReplacesNothing() throws Exception {
         Script.write(root.resolve("store"), stub("damaged"));
         assertThat(backUp("1").exitCode()).isEqualTo(1);

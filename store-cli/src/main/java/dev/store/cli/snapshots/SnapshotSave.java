@@ -100,7 +100,7 @@ final class SnapshotSave extends CallCommand {
                 return ExitCode.OK;
             } catch (StoreException e) {
                 if (!stale || !e.code().retryable()) {
-                    throw withQuorumHint(e);
+                    throw withHint(e);
                 }
                 if (download.bytes() == 0) {
                     // The reader of a pipe would take closing and reopening it for the end of the data.
@@ -118,7 +118,7 @@ final class SnapshotSave extends CallCommand {
         return ExitCode.OK;
     }
 
-    private static RuntimeException withQuorumHint(StoreException e) {
+    private static RuntimeException withHint(StoreException e) {
         return switch (e.code()) {
             case NO_LEADER, NOT_READY, DEADLINE_EXCEEDED ->
                 new LocalFailure(
@@ -126,6 +126,12 @@ final class SnapshotSave extends CallCommand {
                         String.valueOf(e.getMessage()),
                         "The cluster has no quorum. If the loss is permanent, use --stale to save one"
                                 + " member's local state.",
+                        ExitCode.of(e.code()));
+            case INTERNAL ->
+                new LocalFailure(
+                        e.code().name(),
+                        String.valueOf(e.getMessage()),
+                        "No usable snapshot was saved. See `store status`, or choose another member with --endpoints.",
                         ExitCode.of(e.code()));
             default -> e;
         };

@@ -61,6 +61,10 @@ final class DamageMonitor implements AutoCloseable {
         var unused = damage.unusable().thenAcceptAsync(this::stop, executor);
     }
 
+    boolean isDamaged() {
+        return damage.known() != null;
+    }
+
     /** Starts the next scrub without its usual pause. */
     void scrubNow() {
         scrubber.wake();

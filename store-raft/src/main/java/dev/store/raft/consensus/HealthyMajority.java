@@ -22,6 +22,9 @@ final class HealthyMajority {
     /** The start of the status problem of a damaged member. Members of other versions rely on this text. */
     static final String DAMAGED = "damaged files: ";
 
+    /** The starts of the problems with which a voter cannot be relied on. */
+    private static final List<String> UNHEALTHY = List.of(DAMAGED, "disk: a sync has not", "network: receives nothing");
+
     private static final long TIMEOUT_MILLIS = 3_000;
 
     private final ReplicaOptions options;
@@ -53,7 +56,7 @@ final class HealthyMajority {
                         > voters.size());
     }
 
-    /** The other voters that know a leader, report no damage, and have applied what this member recorded as committed. Blocks. */
+    /** The other voters that know a leader, report no damage or stall, and have applied what this member recorded as committed. Blocks. */
     List<StatusResponse> healthy() {
         long committed = CommitIndexMarkerFile.read(options.dataDirectory());
         List<CompletableFuture<StatusResponse>> calls =
@@ -64,7 +67,8 @@ final class HealthyMajority {
                         || status.getRole() == MemberRole.MEMBER_ROLE_FOLLOWER)
                 .filter(status ->
                         !status.getLeader().isEmpty() && status.getLog().getAppliedIndex() >= committed)
-                .filter(status -> status.getProblemsList().stream().noneMatch(problem -> problem.startsWith(DAMAGED)))
+                .filter(status -> status.getProblemsList().stream()
+                        .noneMatch(problem -> UNHEALTHY.stream().anyMatch(problem::startsWith)))
                 .toList();
     }
 

@@ -45,7 +45,12 @@ final class Housekeeping {
                 core.options().storage(), core.snapshots(), core.raft()::takeSnapshot, new Progress(core));
         every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
-        every(500, snapshots::check);
+        every(500, () -> {
+            // A snapshot of a damaged state would displace the older snapshots and the log, which a rescue needs.
+            if (!core.isDamaged()) {
+                snapshots.check();
+            }
+        });
         CommitIndexMarkerFile mark = new CommitIndexMarkerFile(
                 core.options().dataDirectory(),
                 () -> core.raft().division().getRaftLog().getLastCommittedIndex());

@@ -431,6 +431,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return disk;
     }
 
+    boolean isDamaged() {
+        return damage.isDamaged();
+    }
+
     boolean isClosed() {
         return closed.get();
     }

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,13 @@ final class Scrubber implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
+        try {
+            // A JVM that exits while the thread is inside RocksDB may crash. A hung disk must not delay the shutdown
+            // for long.
+            thread.join(1_000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void run() {
@@ -156,7 +164,12 @@ final class Scrubber implements AutoCloseable {
     }
 
     private void checkSnapshots() throws IOException {
-        for (Path snapshot : SnapshotStore.list(core.options().dataDirectory())) {
+        Set<Path> snapshots = new TreeSet<>(SnapshotStore.list(core.options().dataDirectory()));
+        SnapshotStore.Snapshot latest = core.snapshots().latest();
+        if (latest != null) {
+            snapshots.add(latest.directory());
+        }
+        for (Path snapshot : snapshots) {
             try {
                 checkTables(
                         core.snapshots().checks().format().inspectSnapshot(snapshot, SnapshotStore.index(snapshot)));

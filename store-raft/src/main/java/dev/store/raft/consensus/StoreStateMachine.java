@@ -3,6 +3,7 @@ package dev.store.raft.consensus;
 import dev.store.raft.consensus.log.AppliedMarkerFile;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.log.LogEndCheck;
+import dev.store.raft.consensus.log.LogFiles;
 import dev.store.raft.consensus.log.LogReplay;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.log.LogSyncs;
@@ -132,7 +133,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         getLifeCycle().transition(LifeCycle.State.STARTING);
         use(live.open(snapshots.latest()));
         LogEndCheck.requireStart(logDirectory, applied.getIndex());
-        ensureSnapshot();
+        ensureSnapshot(logDirectory);
         retainFromSnapshot();
         // The changes in the stored state were delivered before the restart, to listeners that no longer exist.
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
@@ -164,12 +165,13 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     }
 
     /**
-     * Takes a snapshot if there is none although entries were applied. This happens if the process died while Ratis
-     * replaced the snapshot directory. Ratis applies from the latest snapshot onward, and earlier entries may be
-     * purged, so the state itself must become the snapshot.
+     * Takes a snapshot if there is none from which the log continues. This happens if the process died while Ratis
+     * replaced the snapshot directory, or if the latest snapshot was lost. Ratis applies from the latest snapshot
+     * onward, so the state itself must become the snapshot.
      */
-    private void ensureSnapshot() throws IOException {
-        if (snapshots.latest() == null && applied.getIndex() >= 0) {
+    private void ensureSnapshot(Path logDirectory) throws IOException {
+        SnapshotInfo newest = getLatestSnapshot();
+        if ((newest == null || LogFiles.firstIndex(logDirectory) > newest.getIndex() + 1) && applied.getIndex() >= 0) {
             takeSnapshot();
         }
     }

@@ -15,7 +15,9 @@ import dev.store.raft.consensus.snapshot.Rescue;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.storage.DamageException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,9 +31,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,6 +211,32 @@ class RescueTest {
         assertThat(LogReplay.run(data, log, 5, entry -> {})).isEqualTo(15);
         Files.writeString(log.resolve("raft-meta"), "term=99\nvotedFor=\n");
         assertThat(LogReplay.run(data, log, 5, entry -> {})).isZero();
+    }
+
+    @Test
+    void anEntryThatCannotBeAppliedIsNamed() throws IOException {
+        Path data = data();
+        Path open = Harm.find(data, "log_inprogress.*").get(0);
+        long next = LogFiles.read(Objects.requireNonNull(open.getParent()), 0, entry -> {})
+                .next();
+        Files.move(
+                open, open.resolveSibling(open.getFileName().toString().replace("inprogress_", "") + "-" + (next - 1)));
+        LogEntryProto.Builder entry = LogEntryProto.newBuilder().setTerm(1).setIndex(next);
+        entry.getStateMachineLogEntryBuilder().setLogData(ByteString.copyFromUtf8("not a batch"));
+        ByteArrayOutputStream record = new ByteArrayOutputStream();
+        entry.build().writeDelimitedTo(record);
+        CRC32C checksum = new CRC32C();
+        checksum.update(record.toByteArray());
+        Files.write(
+                open.resolveSibling("log_inprogress_" + next),
+                ByteBuffer.allocate(100)
+                        .put("RaftLog1".getBytes(StandardCharsets.US_ASCII))
+                        .put(record.toByteArray())
+                        .putInt((int) checksum.getValue())
+                        .array());
+
+        assertThatThrownBy(() -> rescue(data, false)).hasMessageContaining("applying log entry " + next);
+        assertThat(rescue(data, true)).isEqualTo(revision);
     }
 
     private long rescue(Path data, boolean partial) throws IOException {

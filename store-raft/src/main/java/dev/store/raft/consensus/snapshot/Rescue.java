@@ -11,6 +11,7 @@ import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.storage.DamageException;
 import dev.store.raft.storage.DatabaseFiles;
+import dev.store.raft.storage.StorageException;
 import dev.store.raft.v1.LogBatch;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -95,8 +96,7 @@ public final class Rescue {
         Replayed replayed = applyLog(format, state, log, complete);
         String damage = replayed.end().damage(log, reached);
         if (damage != null) {
-            warnings.add(
-                    damage + "; the writes after index " + replayed.position().index() + " cannot be read");
+            warnings.add(damage + ", so the later writes cannot be applied");
         }
         boolean empty = replayed.position().index() < 0;
         if ((damage != null && !partial) || (empty && !warnings.isEmpty())) {
@@ -152,7 +152,9 @@ public final class Rescue {
                     source = candidate;
                 }
             } catch (DamageException e) {
-                warnings.add("skipped a damaged state: " + e.getMessage());
+                // States share their table files, so one description is enough.
+                warnings.add(
+                        "skipped the damaged state " + candidate + (warnings.isEmpty() ? ": " + e.getMessage() : ""));
             }
         }
         for (Path file : source == null ? List.<Path>of() : Directories.files(source)) {
@@ -168,8 +170,17 @@ public final class Rescue {
     /** Applies all readable entries of a log to a private copy of a state, and writes the result to a new directory. */
     static Replayed applyLog(StateFormat format, Path state, Path logDirectory, Path result) throws IOException {
         try (Keyspace keyspace = format.open(state)) {
-            LogFiles.End end =
-                    LogFiles.read(logDirectory, keyspace.applied().index() + 1, entry -> apply(keyspace, entry));
+            LogFiles.End end;
+            try {
+                end = LogFiles.read(logDirectory, keyspace.applied().index() + 1, entry -> apply(keyspace, entry));
+            } catch (StorageException e) {
+                throw e;
+            } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+                // An entry that crashes members fails here too. It is one atomic write, so the stored state lacks all
+                // of it.
+                long next = keyspace.applied().index() + 1;
+                end = new LogFiles.End(next, "applying log entry " + next + " failed with " + e);
+            }
             keyspace.checkpoint(result);
             return new Replayed(keyspace.applied(), end);
         }

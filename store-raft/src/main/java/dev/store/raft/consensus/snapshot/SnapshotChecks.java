@@ -86,7 +86,7 @@ public final class SnapshotChecks {
                 refusal = null;
             } catch (DamageException e) {
                 String problem = "refused a damaged snapshot from the leader (" + e.getMessage()
-                        + "); stop the leader, so that another member sends its state";
+                        + "); run `store member transfer-leader`, so that another member sends its state";
                 if (refusal == null) {
                     LOG.error(problem);
                 }

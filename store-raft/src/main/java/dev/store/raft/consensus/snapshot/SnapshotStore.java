@@ -93,9 +93,7 @@ public final class SnapshotStore implements StateMachineStorage {
      * ones.
      */
     public void adoptInstalled() throws IOException {
-        synchronized (changing) {
-            handedOver = false;
-        }
+
         for (Path entry : Directories.list(directory)) {
             if (!NAME.matcher(entry.getFileName().toString()).matches()) {
                 continue;
@@ -110,6 +108,9 @@ public final class SnapshotStore implements StateMachineStorage {
             }
         }
         refresh();
+        synchronized (changing) {
+            handedOver = false;
+        }
     }
 
     /**
@@ -185,10 +186,13 @@ public final class SnapshotStore implements StateMachineStorage {
         return name.matches() ? Long.parseLong(name.group(2)) : -1;
     }
 
-    /** Whether a snapshot has been neither deleted nor replaced. Waits for any change in progress. */
+    /** Whether this member has neither deleted nor replaced a snapshot. Waits for any change in progress. */
     public boolean retains(Path snapshot) {
         synchronized (changing) {
-            return !handedOver && Files.exists(snapshot);
+            Snapshot newest = latest;
+            return !handedOver
+                    && (Files.exists(snapshot)
+                            || (newest != null && newest.directory().equals(snapshot)));
         }
     }
 
