@@ -2,6 +2,7 @@ package dev.store.api.locks;
 
 import dev.store.api.client.Bytes;
 import dev.store.api.client.Calls;
+import dev.store.api.client.Lease;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -119,6 +120,10 @@ final class GrantedLock implements HeldLock {
             }
             return null;
         });
+    }
+
+    Lease lease() {
+        return entry.lease();
     }
 
     /** Releases a lock whose grant the caller never received. */

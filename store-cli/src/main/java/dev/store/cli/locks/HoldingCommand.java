@@ -1,9 +1,11 @@
 package dev.store.cli.locks;
 
 import dev.store.api.client.Bytes;
+import dev.store.api.client.Lease;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.locks.HeldLock;
+import dev.store.api.locks.LockLeases;
 import dev.store.api.locks.LockSpec;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -52,8 +54,8 @@ public abstract class HoldingCommand extends StreamCommand {
             paramLabel = "TIME",
             defaultValue = "5s",
             order = 13,
-            description =
-                    "Time between SIGTERM and SIGKILL for COMMAND if the lock is lost. Default: ${DEFAULT-VALUE}.")
+            description = "Time between SIGTERM and SIGKILL for COMMAND. It is cut short if the lease is"
+                    + " about to expire. Default: ${DEFAULT-VALUE}.")
     String grace = "5s";
 
     HoldingCommand(Context context) {
@@ -79,7 +81,8 @@ public abstract class HoldingCommand extends StreamCommand {
             print(lock);
             return holdUntilShutdown(lock);
         }
-        return new ProcessUnderLock(context, lock, graceMillis).run(command);
+        Lease lease = LockLeases.of(lock);
+        return new ProcessUnderLock(context, lock, graceMillis, lease.ttl(), lease::remaining).run(command);
     }
 
     private LockSpec withOptions(LockSpec requested, @Nullable Bytes value) {

@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Waits until the lock is granted. COMMAND gets the fencing token in $STORE_LOCK_TOKEN and"
                     + " the lock name in $STORE_LOCK_NAME.",
-            "If the lock is lost, COMMAND is terminated and the exit code is 5. Otherwise the exit code"
-                    + " is that of COMMAND.",
+            "The lock is held until COMMAND and the processes that it started have exited.",
+            "If the lock is lost or cannot be renewed, they are terminated and the exit code is 5."
+                    + " Otherwise the exit code is that of COMMAND.",
             "Without COMMAND, prints the fencing token and holds the lock."
         },
         footer = {

@@ -198,9 +198,9 @@ final class ServiceRegister extends StreamCommand {
     private int runCommand(RegisteredInstance registered) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         UserLocale.restore(builder.environment());
-        Process process;
+        ProcessTree process;
         try {
-            process = builder.start();
+            process = new ProcessTree(builder);
         } catch (IOException e) {
             deregister(registered);
             throw e;
@@ -209,15 +209,15 @@ final class ServiceRegister extends StreamCommand {
         Thread shutdownHook = new Thread(
                 () -> {
                     deregister(registered);
-                    ProcessTree.terminate(process, GRACE_MILLIS);
+                    process.terminate(GRACE_MILLIS, () -> false);
                 },
                 "store-farewell");
         Runtime.getRuntime().addShutdownHook(shutdownHook);
         int exitCode;
         try {
-            exitCode = process.waitFor();
+            exitCode = process.root().waitFor();
         } catch (InterruptedException e) {
-            ProcessTree.terminate(process, GRACE_MILLIS);
+            process.terminate(GRACE_MILLIS, () -> false);
             Thread.currentThread().interrupt();
             exitCode = ExitCode.FAILED;
         }

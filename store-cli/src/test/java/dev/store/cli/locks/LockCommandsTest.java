@@ -27,9 +27,11 @@ import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the lock commands, fencing options, and child processes that run under a lock. */
 @Timeout(60)
 class LockCommandsTest {
+    private static final Duration TTL = Duration.ofSeconds(10);
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setRevision(42).build();
     private static final LockHolder HOLDER = LockHolder.newBuilder()
@@ -170,7 +173,7 @@ class LockCommandsTest {
         FakeLock lock = new FakeLock();
         Path out = directory.resolve("out");
 
-        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 1_000)
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 1_000, TTL, () -> TTL)
                 .run(List.of("sh", "-c", "echo $STORE_LOCK_NAME $STORE_LOCK_TOKEN > " + out + "; exit 7"));
 
         assertThat(exitCode).isEqualTo(7);
@@ -185,7 +188,7 @@ class LockCommandsTest {
         Path started = directory.resolve("started");
         loseWhen(lock, started);
 
-        int exitCode = new ProcessUnderLock(run.context(), lock, 60_000)
+        int exitCode = new ProcessUnderLock(run.context(), lock, 60_000, TTL, () -> TTL)
                 .run(List.of("sh", "-c", "touch " + started + "; sleep 300"));
 
         assertThat(exitCode).isEqualTo(ExitCode.CONFLICT);
@@ -200,7 +203,7 @@ class LockCommandsTest {
         loseWhen(lock, started);
         String length = "300." + System.nanoTime();
 
-        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 60_000)
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 60_000, TTL, () -> TTL)
                 .run(List.of(
                         "sh",
                         "-c",
@@ -220,10 +223,45 @@ class LockCommandsTest {
         Path started = directory.resolve("started");
         loseWhen(lock, started);
 
-        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 100)
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 100, TTL, () -> TTL)
                 .run(List.of("sh", "-c", "trap '' TERM; touch " + started + "; while true; do sleep 1; done"));
 
         assertThat(exitCode).isEqualTo(ExitCode.CONFLICT);
+    }
+
+    @Test
+    void lockIsHeldUntilABackgroundProcessHasExited() throws IOException {
+        FakeLock lock = new FakeLock();
+        Path done = directory.resolve("done");
+        CompletableFuture<Boolean> doneAtRelease = lock.unlocked.thenApply(unused -> Files.exists(done));
+
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 100, TTL, () -> TTL)
+                .run(List.of("sh", "-c", "(sleep 0.3; touch " + done + ") & exit 7"));
+
+        assertThat(exitCode).isEqualTo(7);
+        assertThat(doneAtRelease).isCompletedWithValue(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%s; echo end", "(%s &); sleep 300", "(setsid %s &); sleep 300", "env -i %s; echo end"})
+    void workerIsKilledBeforeTheLeaseCanExpireWhateverTheGracePeriod(String wrapper) throws IOException {
+        Path started = directory.resolve("started");
+        Path signaled = directory.resolve("signaled");
+        Path worker = Files.writeString(
+                directory.resolve("worker.sh"),
+                "trap ': > %s' TERM; : > %s; for i in 1 2 3; do sleep 100 & wait; done".formatted(signaled, started));
+        Supplier<Duration> remaining =
+                () -> Duration.ofSeconds(Files.exists(signaled) ? 1 : Files.exists(started) ? 3 : 10);
+
+        int exitCode = new ProcessUnderLock(new CommandRun().context(), new FakeLock(), 600_000, TTL, remaining)
+                .run(List.of("sh", "-c", wrapper.formatted("/bin/sh " + worker)));
+
+        assertThat(exitCode).isEqualTo(ExitCode.CONFLICT);
+        assertThat(signaled).exists();
+        assertThat(ProcessHandle.allProcesses()
+                        .filter(process ->
+                                process.info().commandLine().orElse("").contains(worker.toString())))
+                .isEmpty();
     }
 
     private static void loseWhen(FakeLock lock, Path file) {
@@ -241,8 +279,9 @@ class LockCommandsTest {
     void lockIsReleasedIfTheCommandDoesNotExist() {
         FakeLock lock = new FakeLock();
 
-        org.assertj.core.api.Assertions.assertThatThrownBy(() ->
-                        new ProcessUnderLock(new CommandRun().context(), lock, 100).run(List.of("/no/such/command")))
+        org.assertj.core.api.Assertions.assertThatThrownBy(
+                        () -> new ProcessUnderLock(new CommandRun().context(), lock, 100, TTL, () -> TTL)
+                                .run(List.of("/no/such/command")))
                 .isInstanceOf(IOException.class);
         assertThat(lock.unlocked).isDone();
     }
