@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,10 +41,11 @@ public final class ProxyCertificates implements AutoCloseable {
     private static final int POLL_SECONDS = 2;
 
     private final Path directory;
+    private final Optional<Path> revocationFile;
     private final MemberNames members;
     private final Clock clock;
     private final ScheduledExecutorService poller;
-    private volatile State state = new State(Map.of(), null, List.of());
+    private volatile State state = new State(Map.of(), null, List.of(), ProxyRevocations.NONE, List.of());
 
     /** A certificate and its matching key. Its string form reveals neither. */
     public static final class Pair {
@@ -74,11 +77,17 @@ public final class ProxyCertificates implements AutoCloseable {
         }
     }
 
-    private record State(Map<String, Pair> pairs, @Nullable CredentialFile authorities, List<String> problems) {}
+    private record State(
+            Map<String, Pair> pairs,
+            @Nullable CredentialFile authorities,
+            List<X509CRL> lists,
+            ProxyRevocations revocations,
+            List<String> problems) {}
 
-    private ProxyCertificates(Path directory, String memberName, Clock clock) {
+    private ProxyCertificates(Path directory, TlsSettings settings, Clock clock) {
+        this.revocationFile = settings.revocations();
         this.directory = directory;
-        this.members = new MemberNames(memberName);
+        this.members = new MemberNames(settings.memberName());
         this.clock = clock;
         // A dedicated thread, because the directory may be on a network file system that hangs.
         this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-handed", true));
@@ -95,7 +104,7 @@ public final class ProxyCertificates implements AutoCloseable {
             return null;
         }
         ProxyCertificates certificates =
-                new ProxyCertificates(settings.proxyCertificates().get(), settings.memberName(), Clock.systemUTC());
+                new ProxyCertificates(settings.proxyCertificates().get(), settings, Clock.systemUTC());
         certificates.state = certificates.read();
         certificates.state.problems.forEach(LOG::warn);
         return certificates;
@@ -134,6 +143,11 @@ public final class ProxyCertificates implements AutoCloseable {
         return file == null ? ByteString.EMPTY : ByteString.copyFrom(file.bytes());
     }
 
+    /** The revocation lists for proxies. */
+    public ProxyRevocations revocations() {
+        return state.revocations;
+    }
+
     /** Describes the problems with the files, for operators. */
     public List<String> problems() {
         return state.problems;
@@ -146,7 +160,8 @@ public final class ProxyCertificates implements AutoCloseable {
         try {
             now = read();
         } catch (TlsException e) {
-            now = new State(before.pairs, before.authorities, List.of(String.valueOf(e.getMessage())));
+            now = withRevocations(
+                    before.pairs, before.authorities, new ArrayList<>(List.of(String.valueOf(e.getMessage()))));
         }
         state = now;
         List<String> known = before.problems;
@@ -156,6 +171,7 @@ public final class ProxyCertificates implements AutoCloseable {
                 ? before.authorities == null
                 : before.authorities != null && authorities.sameAs(before.authorities);
         return !same
+                || !now.revocations.equals(before.revocations)
                 || !now.pairs.keySet().equals(before.pairs.keySet())
                 || now.pairs.entrySet().stream()
                         .anyMatch(pair -> !pair.getValue().sameAs(before.pairs.get(pair.getKey())));
@@ -186,7 +202,27 @@ public final class ProxyCertificates implements AutoCloseable {
             problems.add(
                     SETTING + ": " + directory + ": has no ca.pem (expected: the CA certificates that proxies trust)");
         }
-        return new State(pairs, authorities, List.copyOf(problems));
+        return withRevocations(pairs, authorities, problems);
+    }
+
+    private State withRevocations(
+            Map<String, Pair> pairs, @Nullable CredentialFile authorities, List<String> problems) {
+        if (authorities == null || revocationFile.isEmpty()) {
+            return new State(pairs, authorities, List.of(), ProxyRevocations.NONE, List.copyOf(problems));
+        }
+        List<X509Certificate> trusted = authorities.certificates();
+        List<X509CRL> lists = state.lists;
+        try {
+            lists = TlsCredentials.revocations(CredentialFile.read("tls.revocations", revocationFile.get()), trusted);
+        } catch (TlsException e) {
+            problems.add("proxies keep their previous CRLs: " + e.getMessage());
+        }
+        List<List<X509Certificate>> chains = pairs.entrySet().stream()
+                .filter(pair -> !pair.getKey().contains("/"))
+                .map(pair -> pair.getValue().certificate.certificates())
+                .toList();
+        ProxyRevocations selected = ProxyRevocations.select(lists, trusted, chains, clock.instant(), problems::add);
+        return new State(pairs, authorities, lists, selected, List.copyOf(problems));
     }
 
     private Pair pair(String name, CredentialFile certificate) {

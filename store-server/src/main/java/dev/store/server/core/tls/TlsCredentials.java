@@ -164,7 +164,7 @@ record TlsCredentials(
         return name.replaceAll("\\p{C}", "?");
     }
 
-    private static List<X509CRL> revocations(@Nullable CredentialFile file, List<X509Certificate> authorities) {
+    static List<X509CRL> revocations(@Nullable CredentialFile file, List<X509Certificate> authorities) {
         if (file == null) {
             return List.of();
         }

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Compares Store's subset of the xDS protos with Envoy's API. Each field must have the same name, number and type. */
 class EnvoyApiTest {
+    /** The API library is older than these fields. {@code SidecarIT} checks them with the real Envoy. */
+    private static final Set<String> NEWER_FIELDS = Set.of("upstream_connect_mode", "max_early_data_bytes");
+
     @Test
     void eachFieldMatchesEnvoysApi() {
         List<String> wrong = new ArrayList<>();
@@ -24,7 +27,9 @@ class EnvoyApiTest {
             for (FieldDescriptor field : ours.getFields()) {
                 fields++;
                 FieldDescriptor real = theirs.findFieldByName(field.getName());
-                if (real == null || !signature(real).equals(signature(field))) {
+                if (real == null
+                        ? !NEWER_FIELDS.contains(field.getName())
+                        : !signature(real).equals(signature(field))) {
                     wrong.add(field.getFullName() + ": " + signature(field) + ", but in Envoy "
                             + (real == null ? "nothing" : signature(real)));
                 }

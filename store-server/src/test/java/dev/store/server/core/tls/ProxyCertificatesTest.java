@@ -11,8 +11,11 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,5 +106,29 @@ class ProxyCertificatesTest {
         assertThatThrownBy(this::open)
                 .isInstanceOf(TlsException.class)
                 .hasMessageContaining("tls.proxy-certificates: " + directory.resolve("proxies"));
+    }
+
+    @Test
+    void revocationListsThatWouldMakeProxiesRefuseEveryCallerAreReportedAndNotSent() {
+        X509Bundle leaked = ca.issue("CN=leaked", builder -> builder);
+        ca.revoke("revoked.crl", leaked);
+        List<X509Certificate> one = List.of(ca.ca().getCertificate());
+        List<X509Certificate> two =
+                List.of(one.get(0), new TestCa(directory, "next").ca().getCertificate());
+        List<X509CRL> lists = TlsCredentials.revocations(
+                CredentialFile.read("tls.revocations", directory.resolve("revoked.crl")), one);
+        List<String> problems = new ArrayList<>();
+        Instant now = Instant.now();
+
+        assertThat(ProxyRevocations.select(lists, one, List.of(), now, problems::add)
+                        .pem())
+                .startsWith("-----BEGIN X509 CRL");
+        assertThat(ProxyRevocations.select(lists, two, List.of(), now, problems::add)
+                        .pem())
+                .isEmpty();
+        assertThat(ProxyRevocations.select(lists, one, List.of(), now.plus(Duration.ofDays(2)), problems::add)
+                        .pem())
+                .isEmpty();
+        assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("proxies accept revoked certificates"));
     }
 }

@@ -42,6 +42,10 @@ public final class ClientWarnings {
             warnings.add("may not read the service " + service + ", so it "
                     + (enforced ? "denies all calls" : "requires a certificate from every caller")
                     + "; grant its user read permission");
+        } else if (policy.getService().isEmpty()) {
+            warnings.add("accepts every caller, also in plaintext, because " + service
+                    + " has no traffic policy in the namespace " + nodeInfo.namespace()
+                    + "; check the namespace and the service, or publish a policy");
         }
         if (!nodeInfo.certified() && (policy.hasTls() || !isReadable)) {
             warnings.add("has no certificate, so it accepts no TLS for " + service

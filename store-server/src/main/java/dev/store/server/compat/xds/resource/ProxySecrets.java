@@ -9,6 +9,7 @@ import dev.store.server.compat.xds.v3.Secret;
 import dev.store.server.compat.xds.v3.TlsCertificate;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.tls.ProxyCertificates;
+import dev.store.server.core.tls.ProxyRevocations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,14 +76,28 @@ public final class ProxySecrets {
                 secret.setTlsCertificate(TlsCertificate.newBuilder()
                         .setCertificateChain(inline(pair.certificate()))
                         .setPrivateKey(inline(pair.key())));
-            case CA_BUNDLE, CA_BUNDLE + AWAITED ->
-                secret.setValidationContext(
-                        CertificateValidationContext.newBuilder().setTrustedCa(inline(files.authorities())));
+            case CA_BUNDLE, CA_BUNDLE + AWAITED -> secret.setValidationContext(validation(files));
             default -> {
                 return null;
             }
         }
         return VersionedResource.of(name, secret.build(), VersionedResource.Inputs.NONE);
+    }
+
+    /** A text that changes whenever a certificate is revoked; empty if none is. */
+    public String revocationsDigest() {
+        return files == null ? "" : files.revocations().digest();
+    }
+
+    private static CertificateValidationContext validation(ProxyCertificates files) {
+        CertificateValidationContext.Builder valid =
+                CertificateValidationContext.newBuilder().setTrustedCa(inline(files.authorities()));
+        ProxyRevocations revocations = files.revocations();
+        if (!revocations.pem().isEmpty()) {
+            valid.setCrl(inline(ByteString.copyFromUtf8(revocations.pem())))
+                    .setOnlyVerifyLeafCertCrl(revocations.leavesOnly());
+        }
+        return valid.build();
     }
 
     private static DataSource inline(ByteString text) {

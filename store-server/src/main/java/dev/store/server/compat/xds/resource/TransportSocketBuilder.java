@@ -22,6 +22,7 @@ import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.CallerRules;
 import dev.store.server.core.traffic.PortProtocols;
 import dev.store.server.core.traffic.TargetTls;
 import java.util.List;
@@ -180,10 +181,51 @@ public final class TransportSocketBuilder {
      * @param http whether it offers HTTP/2 and HTTP/1.1 by ALPN
      */
     public static TransportSocket inbound(NodeInfo nodeInfo, boolean http) {
+        return inbound(nodeInfo, http, CertificateValidationContext.getDefaultInstance());
+    }
+
+    /**
+     * The inbound transport socket for a TCP application, whose handshake succeeds only for the callers that a policy allows. The RBAC
+     * filter decides only when a caller sends data, which is too late if the application speaks first.
+     */
+    public static TransportSocket inboundTcp(NodeInfo nodeInfo, TrafficPolicy policy) {
+        List<String> callers = CallerRules.of(policy).stream()
+                .filter(CallerRules.Rule::appliesToTcp)
+                .flatMap(rule -> rule.identities().stream())
+                .distinct()
+                .toList();
+        if (!CallerRules.isEnforced(policy) || callers.contains(CallerRules.ANY)) {
+            return inbound(nodeInfo, false);
+        }
+        CertificateValidationContext.Builder valid = CertificateValidationContext.newBuilder();
+        if (callers.isEmpty()) {
+            // Without a matcher, every certificate would pass. No IP address has this text.
+            valid.addMatchTypedSubjectAltNamesBuilder()
+                    .setSanType(SubjectAltNameMatcher.SanType.IP_ADDRESS)
+                    .setMatcher(exactly("nobody"));
+        }
+        for (String caller : callers) {
+            StringMatcher.Builder name = valid.addMatchTypedSubjectAltNamesBuilder()
+                    .setSanType(
+                            caller.contains("://")
+                                    ? SubjectAltNameMatcher.SanType.URI
+                                    : SubjectAltNameMatcher.SanType.DNS)
+                    .getMatcherBuilder();
+            if (caller.endsWith(CallerRules.ANY)) {
+                name.setPrefix(CallerRules.withoutStar(caller));
+            } else {
+                // Unlike the RBAC filter, an exact matcher would accept a wildcard certificate and ignore case.
+                name.getSafeRegexBuilder().setRegex(com.google.re2j.Pattern.quote(caller));
+            }
+        }
+        return inbound(nodeInfo, false, valid.build());
+    }
+
+    private static TransportSocket inbound(NodeInfo nodeInfo, boolean http, CertificateValidationContext valid) {
         CommonTlsContext.Builder common = CommonTlsContext.newBuilder()
                 .addTlsCertificateSdsSecretConfigs(secret(ProxySecrets.CERTIFICATE, nodeInfo));
         common.getCombinedValidationContextBuilder()
-                .setDefaultValidationContext(CertificateValidationContext.getDefaultInstance())
+                .setDefaultValidationContext(valid)
                 .setValidationContextSdsSecretConfig(secret(ProxySecrets.CA_BUNDLE, nodeInfo));
         return socket(DownstreamTlsContext.newBuilder()
                 .setCommonTlsContext(common.addAllAlpnProtocols(http ? List.of("h2", "http/1.1") : List.of()))

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
 import dev.store.api.traffic.RouteRules;
+import dev.store.api.v1.Encryption;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRules;
 import dev.store.server.compat.xds.bootstrap.SidecarPorts.Inbound;
@@ -14,6 +15,7 @@ import dev.store.server.compat.xds.resource.ApiListenerBuilder;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.RbacBuilder;
 import dev.store.server.compat.xds.resource.TransportSocketBuilder;
+import dev.store.server.compat.xds.v3.CoreProtocol;
 import dev.store.server.compat.xds.v3.ExtensionConfigSource;
 import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
@@ -31,6 +33,8 @@ import dev.store.server.compat.xds.v3.TcpProxy;
 import dev.store.server.compat.xds.v3.TlsInspector;
 import dev.store.server.compat.xds.v3.TrafficDirection;
 import dev.store.server.compat.xds.v3.TransportSocket;
+import dev.store.server.compat.xds.v3.UpstreamConnectMode;
+import dev.store.server.core.traffic.CallerRules;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.settings.Endpoint;
 import java.util.ArrayList;
@@ -53,6 +57,12 @@ final class SidecarListeners {
     private static final long DETECTION_MS = 1_000;
 
     private static final int CONNECT_ATTEMPTS = 10;
+
+    /** A certificate is verified only in the handshake, so this is how long an HTTP connection outlives its expiry or its CA. */
+    private static final long CONNECTION_MINUTES = 5;
+
+    /** How much a TCP caller's data is buffered while the sidecar connects to the application. */
+    private static final int EARLY_DATA_BYTES = 16 * 1024;
 
     /** CGI, WSGI and similar interfaces give these spellings the same name as {@code x-forwarded-client-cert}. */
     private static final List<String> IDENTITY_LOOKALIKES = List.of(
@@ -92,6 +102,10 @@ final class SidecarListeners {
                         .setDns(true)
                         .setUri(true))
                 .setRouteConfig(toApplication(port))
+                .setCommonHttpProtocolOptions(CoreProtocol.HttpProtocolOptions.newBuilder()
+                        .setMaxConnectionDuration(Durations.fromMinutes(CONNECTION_MINUTES)))
+                // Announces the end in a response, instead of closing a connection on which a request may be arriving.
+                .setHttp1SafeMaxConnectionDuration(true)
                 // Until it has its configuration, this filter fails every request.
                 .addHttpFilters(HttpFilter.newBuilder().setName(AUTHORIZATION).setConfigDiscovery(rules))
                 .addHttpFilters(ApiListenerBuilder.filter("envoy.filters.http.router", Router.getDefaultInstance()))
@@ -137,11 +151,22 @@ final class SidecarListeners {
         if (policy.hasAuthorization()) {
             filters.add(filter(RbacBuilder.TCP_FILTER, RbacBuilder.tcp(policy)));
         }
-        filters.add(tcpProxy(TcpProxy.newBuilder().setCluster(cluster(port)), policy.getRules()));
+        // No rule allows a caller without a certificate.
+        Encryption mode = CallerRules.isEnforced(policy)
+                ? Encryption.ENCRYPTION_MUTUAL
+                : policy.getTls().getMode();
+        TcpProxy.Builder proxy = TcpProxy.newBuilder().setCluster(cluster(port));
+        if (mode == Encryption.ENCRYPTION_MUTUAL) {
+            // Otherwise a caller that fails the handshake, or never starts it, occupies a connection of the
+            // application.
+            proxy.setUpstreamConnectMode(UpstreamConnectMode.ON_DOWNSTREAM_TLS_HANDSHAKE)
+                    .setMaxEarlyDataBytes(UInt32Value.of(EARLY_DATA_BYTES));
+        }
+        filters.add(tcpProxy(proxy, policy.getRules()));
         Listener.Builder listener = listener(name(port), port.listen(), TrafficDirection.INBOUND);
-        TransportSocket tls = TransportSocketBuilder.inbound(nodeInfo, false);
+        TransportSocket tls = TransportSocketBuilder.inboundTcp(nodeInfo, policy);
         Listener.Builder complete =
-                switch (policy.getTls().getMode()) {
+                switch (mode) {
                     case ENCRYPTION_MUTUAL ->
                         listener.addFilterChains(
                                 FilterChain.newBuilder().addAllFilters(filters).setTransportSocket(tls));
@@ -169,6 +194,15 @@ final class SidecarListeners {
         return listener(name(port), port.listen(), TrafficDirection.OUTBOUND)
                 .addFilterChains(FilterChain.newBuilder().addFilters(tcpProxy(proxy, rules)))
                 .build();
+    }
+
+    /** Names the TLS filter chains after the revoked certificates. Envoy drains the connections of a chain that has changed. */
+    static Listener drainedOnRevocation(Listener listener, String revoked) {
+        Listener.Builder result = listener.toBuilder();
+        result.getFilterChainsBuilderList().stream()
+                .filter(FilterChain.Builder::hasTransportSocket)
+                .forEach(chain -> chain.setName(chain.getName() + revoked));
+        return result.build();
     }
 
     private static Filter tcpProxy(TcpProxy.Builder proxy, TrafficRules rules) {

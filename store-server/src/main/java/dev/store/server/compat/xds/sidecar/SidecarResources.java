@@ -11,6 +11,7 @@ import dev.store.server.compat.xds.bootstrap.SidecarPorts.Tcp;
 import dev.store.server.compat.xds.resource.ClientWarnings;
 import dev.store.server.compat.xds.resource.ClusterBuilder;
 import dev.store.server.compat.xds.resource.NodeInfo;
+import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.RbacBuilder;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
@@ -55,6 +56,7 @@ public final class SidecarResources implements ProxyResources {
     private final XdsResourceCache resources;
     private final CanaryCandidate client;
     private final Predicate<ResourceName> isReadable;
+    private final ProxySecrets secrets;
     private final ResourceName served;
     private final Map<String, Inbound> inbound = new LinkedHashMap<>();
     private final Map<String, Tcp> tcp = new LinkedHashMap<>();
@@ -70,7 +72,9 @@ public final class SidecarResources implements ProxyResources {
             SidecarPorts ports,
             XdsResourceCache resources,
             CanaryCandidate client,
-            Predicate<ResourceName> isReadable) {
+            Predicate<ResourceName> isReadable,
+            ProxySecrets secrets) {
+        this.secrets = secrets;
         this.outbound = new OutboundResources(scope, resources, client, isReadable);
         this.scope = scope;
         this.ports = ports;
@@ -91,11 +95,12 @@ public final class SidecarResources implements ProxyResources {
             SidecarScope scope,
             XdsResourceCache resources,
             CanaryCandidate client,
-            Predicate<ResourceName> isReadable) {
+            Predicate<ResourceName> isReadable,
+            ProxySecrets secrets) {
         SidecarPorts ports = SidecarPorts.of(node, scope.nodeInfo().namespace());
         return ports.isEmpty()
                 ? new OutboundResources(scope, resources, client, isReadable)
-                : new SidecarResources(scope, ports, resources, client, isReadable);
+                : new SidecarResources(scope, ports, resources, client, isReadable, secrets);
     }
 
     @Override
@@ -154,14 +159,17 @@ public final class SidecarResources implements ProxyResources {
         NodeInfo nodeInfo = scope.nodeInfo();
         Inbound in = inbound.get(name);
         if (in != null) {
+            String revoked = secrets.revocationsDigest();
             TrafficPolicy policy = inboundPolicy();
             return resources.shared(
                     ResourceKind.LISTENER,
                     name,
-                    List.of(in, policy, nodeInfo.certified()),
-                    () -> in.protocol() == Protocol.TCP
-                            ? SidecarListeners.inboundTcp(in, policy, nodeInfo)
-                            : SidecarListeners.inboundHttp(in, policy, nodeInfo));
+                    List.of(in, policy, nodeInfo.certified(), revoked),
+                    () -> SidecarListeners.drainedOnRevocation(
+                            in.protocol() == Protocol.TCP
+                                    ? SidecarListeners.inboundTcp(in, policy, nodeInfo)
+                                    : SidecarListeners.inboundHttp(in, policy, nodeInfo),
+                            revoked));
         }
         Tcp out = tcp.get(name);
         if (out != null) {

@@ -71,7 +71,12 @@ final class ClientResources {
                     () -> gateway(gateway), nodeInfo, context.resources(), client, this::isReadable);
         }
         return SidecarResources.of(
-                node, SidecarScope.of(node, nodeInfo, caller), context.resources(), client, this::isReadable);
+                node,
+                SidecarScope.of(node, nodeInfo, caller),
+                context.resources(),
+                client,
+                this::isReadable,
+                context.secrets());
     }
 
     private @Nullable GatewayVersion gateway(String name) {

@@ -1,0 +1,121 @@
+package dev.store.server.core.tls;
+
+import dev.store.api.internal.Sha256;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CRLException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The certificate revocation lists (CRLs) that proxies get. Once Envoy has any CRL, it refuses every certificate whose issuer has no
+ * current one. An incomplete or outdated set would stop all calls between applications, so it is reported and not sent.
+ *
+ * @param pem empty if proxies get no CRL
+ * @param leavesOnly whether a CA that has issued only other CAs lacks a CRL, so that proxies cannot check those CAs
+ * @param digest identifies the revoked certificates, and stays the same when a list is only renewed; empty without a CRL
+ */
+public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
+    static final ProxyRevocations NONE = new ProxyRevocations("", false, "");
+
+    /** A list is withdrawn this long before it expires, so that no proxy has an expired one. */
+    private static final Duration MARGIN = Duration.ofSeconds(30);
+
+    private static final int CRL_SIGN = 6;
+
+    /**
+     * Selects the lists to send.
+     *
+     * @param trusted the CAs that proxies trust
+     * @param chains the certificates with which proxies call each other, each followed by its intermediate CAs
+     */
+    static ProxyRevocations select(
+            List<X509CRL> lists,
+            List<X509Certificate> trusted,
+            List<List<X509Certificate>> chains,
+            Instant now,
+            Consumer<String> problems) {
+        Set<X509Certificate> cas = new LinkedHashSet<>(trusted);
+        chains.forEach(chain -> cas.addAll(chain.subList(1, chain.size())));
+        if (lists.stream()
+                .noneMatch(list ->
+                        list.getRevokedCertificates() != null && cas.stream().anyMatch(ca -> isFrom(list, ca)))) {
+            return NONE;
+        }
+        boolean leavesOnly = false;
+        for (X509Certificate ca : cas) {
+            boolean maySign = ca.getKeyUsage() == null || ca.getKeyUsage()[CRL_SIGN];
+            if (maySign && lists.stream().anyMatch(list -> isCurrent(list, now) && isFrom(list, ca))) {
+                continue;
+            }
+            if (chains.stream().anyMatch(chain -> hasIssued(ca, chain.get(0)))
+                    || cas.stream().noneMatch(other -> hasIssued(ca, other))) {
+                problems.accept(
+                        "tls.revocations: proxies accept revoked certificates, because there is no current CRL of "
+                                + TlsCredentials.subject(ca)
+                                + " (expected: one from each CA that proxies trust, which needs the key usage cRLSign)");
+                return NONE;
+            }
+            leavesOnly = true;
+        }
+        List<X509CRL> current =
+                lists.stream().filter(list -> isCurrent(list, now)).toList();
+        return new ProxyRevocations(
+                current.stream().map(ProxyRevocations::encode).collect(Collectors.joining()),
+                leavesOnly,
+                digestOf(current));
+    }
+
+    private static boolean hasIssued(X509Certificate ca, X509Certificate other) {
+        return other.getIssuerX500Principal().equals(ca.getSubjectX500Principal())
+                && !other.getSubjectX500Principal().equals(ca.getSubjectX500Principal());
+    }
+
+    private static boolean isCurrent(X509CRL list, Instant now) {
+        return !list.getThisUpdate().toInstant().isAfter(now)
+                && (list.getNextUpdate() == null
+                        || list.getNextUpdate().toInstant().isAfter(now.plus(MARGIN)));
+    }
+
+    private static boolean isFrom(X509CRL list, X509Certificate ca) {
+        if (!list.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            list.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private static String encode(X509CRL list) {
+        try {
+            return "-----BEGIN X509 CRL-----\n"
+                    + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(list.getEncoded())
+                    + "\n-----END X509 CRL-----\n";
+        } catch (CRLException e) {
+            throw new IllegalStateException("a CRL that was parsed cannot be encoded", e);
+        }
+    }
+
+    private static String digestOf(List<X509CRL> lists) {
+        MessageDigest digest = Sha256.newDigest();
+        lists.stream()
+                .filter(list -> list.getRevokedCertificates() != null)
+                .flatMap(list -> list.getRevokedCertificates().stream())
+                .map(entry -> entry.getSerialNumber())
+                .sorted()
+                .forEach(serial -> digest.update(serial.toByteArray()));
+        return HexFormat.of().formatHex(digest.digest(), 0, 8);
+    }
+}
