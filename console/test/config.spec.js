@@ -239,3 +239,23 @@ test("the largest content keeps its byte order mark, CRLF and control characters
     expect((await stored()) === expected).toBe(true);
     expect((await readFile(await (await download).path())).equals(Buffer.from(expected))).toBe(true);
 });
+
+test("removing the protection of a service needs a confirmation", async ({ page, open, namespace, publish }) => {
+    const policy = { group: "store.traffic", name: "ledger" };
+    await publish("tls: {mode: mutual}\n", "", { key: policy });
+    await open("config", { entry: "store.traffic/ledger", tab: "edit" });
+    await setEditorText(page.locator("store-editor"), "timeout: 1s\n");
+    await expect(page.getByRole("list", { name: "Problems" })).toContainText("tls is removed");
+    await button(page, "Review and publish").click();
+    await confirm(page, "Publish", "shorter timeout");
+
+    const question = page.getByRole("dialog", { name: "Remove protection?" });
+    await expect(question).toContainText("tls is removed");
+    await button(question, "Cancel").click();
+    await expect(page.getByText("Nothing was changed.")).toBeVisible();
+    expect((await call("config/get", { namespace, key: policy })).entry.version).toBe("1");
+
+    await button(page, "Publish").click();
+    await button(question, "Remove protection").click();
+    await expect(page.locator(".facts")).toContainText("shorter timeout");
+});

@@ -10,6 +10,7 @@ import { toast } from "../../ui/toast.js";
 import { ABSENT, hasReason, headOf, loadHead, pathOf, sameContent, template, typeOf } from "./entry.js";
 import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
 import { findConflicts, firstMarker, mergeContent } from "./merge.js";
+import { guardProtection } from "./protection.js";
 
 /** @typedef {import("./drafts.js").Draft} Draft */
 /** @typedef {import("./entry.js").Key} Key */
@@ -126,16 +127,16 @@ class Review {
         try {
             if (base.canary || this.#startCanary) {
                 const rule = base.canary ? undefined : ruleOf(values);
-                const { version } = await call("config/start-gray", {
+                const { version } = await guardProtection((guard) => call("config/start-gray", { ...guard,
                     ...request,
                     draft,
                     rule,
                     expected_gray_version: base.canary ? base.version : "0",
-                });
+                }));
                 toast(`Version ${version} is now the canary version.`);
                 return { version, canary: true };
             }
-            const [{ version, changed }] = (await call("config/publish", { ...request, drafts: [draft] })).outcomes;
+            const [{ version, changed }] = (await guardProtection((guard) => call("config/publish", { ...guard, ...request, drafts: [draft] }))).outcomes;
             toast(changed ? `Published version ${version}.` : `Version ${version} already has this content.`);
             return { version, canary: false };
         } catch (failure) {

@@ -57,20 +57,22 @@ final class ConfigImporter {
         if (!map.getBinaryData().isEmpty()) {
             problems.add("KeySkipped", "binaryData is not mirrored");
         }
-        publish(group, drafts);
+        publish(group, drafts, problems);
         for (ConfigEntry entry : entries.values()) {
             if (Labels.prunes(map) && owns(owner, entry)) {
                 StoreCalls.await(context.writes()
                         .toStore(
                                 "delete the entry " + group + "/"
                                         + entry.getKey().getName(),
-                                () -> context.store().delete(entry)));
+                                () -> context.store()
+                                        .delete(entry)
+                                        .thenAccept(response -> report(response.getWarningsList(), problems))));
             }
         }
     }
 
     /** One request is atomic. Several are validated first, so that an invalid key never leaves a partial change. */
-    private void publish(String group, List<ConfigDraft> drafts) {
+    private void publish(String group, List<ConfigDraft> drafts, Problems problems) {
         List<List<ConfigDraft>> batches = Lists.partition(drafts, Limits.CONFIG_RELEASE_ENTRIES);
         if (batches.size() > 1 || context.options().dryRun) {
             batches.forEach(batch -> StoreCalls.await(context.store().publish(batch, true)));
@@ -79,8 +81,13 @@ final class ConfigImporter {
             List<String> names =
                     batch.stream().map(draft -> draft.getKey().getName()).toList();
             StoreCalls.await(context.writes().toStore("publish " + group + " " + names, () -> context.store()
-                    .publish(batch, false)));
+                    .publish(batch, false)
+                    .thenAccept(response -> report(response.getWarningsList(), problems))));
         }
+    }
+
+    private static void report(List<String> warnings, Problems problems) {
+        warnings.forEach(warning -> problems.add("StoreWarning", "Store made the change with a warning", warning));
     }
 
     private static boolean owns(String owner, ConfigEntry entry) {

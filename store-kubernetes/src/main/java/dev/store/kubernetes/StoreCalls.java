@@ -126,7 +126,7 @@ final class StoreCalls {
         return calls.once(DiscoveryGrpc.getSetPolicyMethod(), request.build(), SetPolicyResponse::getHeader);
     }
 
-    CompletableFuture<?> publish(List<ConfigDraft> drafts, boolean validateOnly) {
+    CompletableFuture<ConfigPublishResponse> publish(List<ConfigDraft> drafts, boolean validateOnly) {
         var request = ConfigPublishRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .addAllDrafts(drafts)
@@ -135,7 +135,7 @@ final class StoreCalls {
         return calls.once(ConfigGrpc.getPublishMethod(), request.build(), ConfigPublishResponse::getHeader);
     }
 
-    CompletableFuture<?> delete(ConfigEntry entry) {
+    CompletableFuture<ConfigDeleteResponse> delete(ConfigEntry entry) {
         var request = ConfigDeleteRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .setAuthor(Ownership.MANAGER)

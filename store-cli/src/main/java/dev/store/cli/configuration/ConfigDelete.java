@@ -38,6 +38,9 @@ final class ConfigDelete extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
+
     ConfigDelete(Context context) {
         super(context);
     }
@@ -59,7 +62,11 @@ final class ConfigDelete extends CallCommand {
             }
             request.addDeletions(deletion);
         }
-        ConfigDeleteResponse response = client.unary(ConfigMethods.delete(), request.build());
+        ConfigDeleteResponse response = protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.delete(), request.setKeepProtection(keep).build()),
+                ConfigDeleteResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;
     }

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
@@ -19,6 +20,12 @@ final class ConfigGrayAbort extends ConfigGrayChange {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        return print(entry, client.unary(ConfigMethods.abortGray(), endRequest(entry)), "aborted");
+        return print(
+                entry,
+                protection.send(
+                        context,
+                        keep -> client.unary(ConfigMethods.abortGray(), endRequest(entry, keep)),
+                        ConfigGrayResponse::getWarningsList),
+                "aborted");
     }
 }

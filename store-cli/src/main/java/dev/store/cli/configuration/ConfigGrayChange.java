@@ -18,6 +18,9 @@ abstract class ConfigGrayChange extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
+
     ConfigGrayChange(Context context) {
         super(context);
     }
@@ -31,11 +34,12 @@ abstract class ConfigGrayChange extends CallCommand {
                 .setComment(authorOptions.comment);
     }
 
-    final ConfigEndGrayRequest endRequest(String entry) {
+    final ConfigEndGrayRequest endRequest(String entry, boolean keepProtection) {
         return ConfigEndGrayRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setKey(ConfigText.key(entry))
+                .setKeepProtection(keepProtection)
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
                 .build();

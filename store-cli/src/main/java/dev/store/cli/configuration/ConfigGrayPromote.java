@@ -50,7 +50,10 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         if (!late.isEmpty()) {
             throw new StoreException(ErrorCode.DEADLINE_EXCEEDED, "nothing was promoted; " + late);
         }
-        ConfigGrayResponse response = client.unary(ConfigMethods.promoteGray(), endRequest(entry));
+        ConfigGrayResponse response = protection.send(
+                context,
+                keep -> client.unary(ConfigMethods.promoteGray(), endRequest(entry, keep)),
+                ConfigGrayResponse::getWarningsList);
         int code = print(entry, response, "promoted");
         late = millis > 0 ? rolloutStatus.await(deadline, false) : "";
         if (late.isEmpty()) {

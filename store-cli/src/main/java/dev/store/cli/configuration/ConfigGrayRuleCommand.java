@@ -24,9 +24,15 @@ final class ConfigGrayRuleCommand extends ConfigGrayChange {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        ConfigGrayResponse response = client.unary(
-                ConfigMethods.startGray(),
-                startRequest(rule).setKey(ConfigText.key(entry)).build());
+        ConfigGrayResponse response = protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.startGray(),
+                        startRequest(rule)
+                                .setKey(ConfigText.key(entry))
+                                .setKeepProtection(keep)
+                                .build()),
+                ConfigGrayResponse::getWarningsList);
         return print(entry, response, "gray");
     }
 }

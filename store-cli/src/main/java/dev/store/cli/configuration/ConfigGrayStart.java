@@ -40,9 +40,12 @@ final class ConfigGrayStart extends ConfigGrayChange {
     protected int run(BlockingClient client) throws IOException {
         ConfigStartGrayRequest.Builder request = startRequest(rule);
         ConfigDraft draft = options.draft(context, target.entry, target.content);
-        ConfigGrayResponse response =
-                client.unary(ConfigMethods.startGray(), request.setDraft(draft).build());
-        ContentWarnings.fromServer(context, response.getWarningsList());
+        ConfigGrayResponse response = protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.startGray(),
+                        request.setDraft(draft).setKeepProtection(keep).build()),
+                ConfigGrayResponse::getWarningsList);
         ContentWarnings.emptyCanary(context, namespace(), draft);
         return print(target.entry, response, "gray");
     }

@@ -58,6 +58,9 @@ final class ConfigImport extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
+
     ConfigImport(Context context) {
         super(context);
     }
@@ -82,7 +85,6 @@ final class ConfigImport extends CallCommand {
         long revision = 0;
         for (List<ConfigDraft> drafts : releases) {
             ConfigPublishResponse response = publish(client, drafts, true);
-            ContentWarnings.fromServer(context, response.getWarningsList());
             tried.addAll(response.getOutcomesList());
             drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
             if (dryRun) {
@@ -142,17 +144,21 @@ final class ConfigImport extends CallCommand {
 
     private ConfigPublishResponse publish(BlockingClient client, List<ConfigDraft> drafts, boolean dry)
             throws IOException {
-        return client.unary(
-                ConfigMethods.publish(),
-                ConfigPublishRequest.newBuilder()
-                        .setNamespace(namespace())
-                        .setOperation(OperationIds.next())
-                        .addAllDrafts(drafts)
-                        .setAuthor(authorOptions.author(context))
-                        .setComment(authorOptions.comment)
-                        .setDryRun(dry)
-                        .setAllowUnknownServices(true)
-                        .build());
+        ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
+                .setNamespace(namespace())
+                .setOperation(OperationIds.next())
+                .addAllDrafts(drafts)
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment)
+                .setDryRun(dry)
+                .setAllowUnknownServices(true);
+        // Each release has a dry run first, whose warnings are enough.
+        return protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.publish(),
+                        request.setKeepProtection(keep && !dry).build()),
+                response -> dry ? response.getWarningsList() : List.of());
     }
 
     private static List<List<ConfigDraft>> batches(List<ConfigDraft> drafts) {

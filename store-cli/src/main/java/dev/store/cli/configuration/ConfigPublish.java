@@ -58,6 +58,9 @@ final class ConfigPublish extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
+
     ConfigPublish(Context context) {
         super(context);
     }
@@ -78,9 +81,13 @@ final class ConfigPublish extends CallCommand {
             ConfigDraft draft = more.draft(context, other.getKey(), null);
             request.addDrafts(draft);
         }
-        ConfigPublishResponse response = client.unary(ConfigMethods.publish(), request.build());
+        ConfigPublishResponse response = protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.publish(),
+                        request.setKeepProtection(keep && !dryRun).build()),
+                ConfigPublishResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);
-        ContentWarnings.fromServer(context, response.getWarningsList());
         ContentWarnings.emptied(context, namespace(), request.getDraftsList(), response.getOutcomesList(), dryRun);
         return ExitCode.OK;
     }

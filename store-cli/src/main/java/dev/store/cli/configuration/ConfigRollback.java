@@ -41,6 +41,9 @@ final class ConfigRollback extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
+
     ConfigRollback(Context context) {
         super(context);
     }
@@ -57,7 +60,12 @@ final class ConfigRollback extends CallCommand {
         if (expect != null) {
             request.setExpectedVersion(expect);
         }
-        ConfigPublishResponse response = client.unary(ConfigMethods.rollback(), request.build());
+        ConfigPublishResponse response = protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.rollback(),
+                        request.setKeepProtection(keep).build()),
+                ConfigPublishResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;
     }

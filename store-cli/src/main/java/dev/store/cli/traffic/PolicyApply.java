@@ -13,6 +13,7 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.configuration.ChangeAuthorOptions;
+import dev.store.cli.configuration.ProtectionPrompt;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,9 @@ abstract class PolicyApply extends CallCommand {
 
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
+
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
 
     @Mixin
     final RolloutWait wait = new RolloutWait();
@@ -79,7 +83,12 @@ abstract class PolicyApply extends CallCommand {
                     .setKeepLabels(true)
                     .setKeepDescription(true));
         }
-        ConfigPublishResponse response = client.unary(ConfigMethods.publish(), request.build());
+        ConfigPublishResponse response = protection.send(
+                context,
+                keep -> client.unary(
+                        ConfigMethods.publish(),
+                        request.setKeepProtection(keep && !dryRun).build()),
+                ConfigPublishResponse::getWarningsList);
         Map<String, List<String>> notes = new LinkedHashMap<>();
         for (PolicyFile.Policy policy : policies) {
             notes.put(policy.name(), notes(client, policy));

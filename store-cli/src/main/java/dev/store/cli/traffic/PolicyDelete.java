@@ -9,6 +9,7 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.configuration.ChangeAuthorOptions;
+import dev.store.cli.configuration.ProtectionPrompt;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import picocli.CommandLine.Mixin;
 abstract class PolicyDelete extends CallCommand {
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
+
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
 
     @Mixin
     final RolloutWait wait = new RolloutWait();
@@ -41,7 +45,14 @@ abstract class PolicyDelete extends CallCommand {
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment);
         names().forEach(name -> request.addDeletions(ConfigDeletion.newBuilder().setKey(kind.key(name))));
-        ConfigDeleteResponse response = new PolicyEntries(kind).call(client, ConfigMethods.delete(), request.build());
+        ConfigDeleteResponse response = protection.send(
+                context,
+                keep -> new PolicyEntries(kind)
+                        .call(
+                                client,
+                                ConfigMethods.delete(),
+                                request.setKeepProtection(keep).build()),
+                ConfigDeleteResponse::getWarningsList);
         return new PolicyEntries(kind)
                 .print(
                         this,

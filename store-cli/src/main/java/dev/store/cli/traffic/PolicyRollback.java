@@ -11,6 +11,7 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.configuration.ChangeAuthorOptions;
+import dev.store.cli.configuration.ProtectionPrompt;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ abstract class PolicyRollback extends CallCommand {
 
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
+
+    @Mixin
+    final ProtectionPrompt protection = new ProtectionPrompt();
 
     @Mixin
     final RolloutWait wait = new RolloutWait();
@@ -65,8 +69,14 @@ abstract class PolicyRollback extends CallCommand {
             // The expected version prevents the rollback from undoing a concurrent change that the user has not seen.
             request.setToVersion(previousStableVersion(history)).setExpectedVersion(history.getNewestVersion());
         }
-        ConfigPublishResponse response =
-                new PolicyEntries(kind).call(client, ConfigMethods.rollback(), request.build());
+        ConfigPublishResponse response = protection.send(
+                context,
+                keep -> new PolicyEntries(kind)
+                        .call(
+                                client,
+                                ConfigMethods.rollback(),
+                                request.setKeepProtection(keep).build()),
+                ConfigPublishResponse::getWarningsList);
         return new PolicyEntries(kind)
                 .print(
                         this,

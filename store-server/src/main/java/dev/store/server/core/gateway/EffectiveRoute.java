@@ -11,6 +11,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficValueMatch;
 import dev.store.server.core.traffic.HostPatterns;
+import dev.store.server.core.traffic.IdentityHeaders;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,11 @@ public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute
         claimHeaders(gateway)
                 .forEach(header ->
                         policy.getRoutesBuilder(0).getRequestHeadersBuilder().addRemove(header));
-        ResolvedPolicy resolved = new ResolvedPolicy(policy.build(), policies);
+        IdentityHeaders identity = new IdentityHeaders(claimHeaders(gateway));
+        ResolvedPolicy resolved = new ResolvedPolicy(policy.build(), service -> {
+            TrafficPolicy target = policies.apply(service);
+            return target == null ? null : identity.withoutChanges(target);
+        });
         long bytes = resolved.routes().stream()
                 .mapToLong(flat ->
                         flat.match().getSerializedSize() + (long) flat.action().getSerializedSize())

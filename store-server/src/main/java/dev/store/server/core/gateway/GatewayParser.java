@@ -45,7 +45,11 @@ public final class GatewayParser {
      * @throws dev.store.api.error.StoreException if the content is not a valid gateway
      */
     public GatewaySpec read(String name, ConfigType type, ByteString content) {
-        PolicyDocument document = document(name);
+        return read(name, type, content, document(name));
+    }
+
+    /** Reads a gateway with a document on which the caller makes further checks. */
+    GatewaySpec read(String name, ConfigType type, ByteString content, PolicyDocument document) {
         GatewaySpec.Builder spec = GatewaySpec.newBuilder();
         document.read(withKeySetsAsText(trees.tree(GROUP, name, type, content)), spec);
         if (!spec.getGateway().isEmpty() && !spec.getGateway().equals(name)) {

@@ -7,11 +7,17 @@ import dev.store.api.v1.GatewayIssuer;
 import dev.store.api.v1.GatewayListener;
 import dev.store.api.v1.GatewayRoute;
 import dev.store.api.v1.GatewaySpec;
+import dev.store.api.v1.GatewayVersion;
+import dev.store.api.v1.TrafficRoute;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.records.ContentRule;
+import dev.store.server.core.records.Publisher;
+import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.traffic.IdentityHeaders;
 import dev.store.server.core.traffic.PolicyDocument;
+import dev.store.server.core.traffic.TargetConsent;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates gateways when they are published as configuration entries of the group {@value GatewayParser#GROUP}. Besides
@@ -85,14 +92,52 @@ public final class GatewayPublication implements ContentRule {
     }
 
     @Override
-    public void authorize(String namespace, Draft draft, Consumer<RequiredPermission> require) {
-        targets(namespace, read(draft)).forEach((target, position) -> {
+    public List<String> lostProtection(String namespace, String name, ReleaseStep step, @Nullable Draft draft) {
+        StoredGateway stored = gateways.gateways(namespace).get(name);
+        return stored == null
+                ? List.of()
+                : step.compare(
+                        spec(stored.stable()),
+                        spec(stored.canary()),
+                        draft == null ? GatewaySpec.getDefaultInstance() : read(draft),
+                        GatewayProtection::lost);
+    }
+
+    private static GatewaySpec spec(@Nullable GatewayVersion version) {
+        return version == null ? GatewaySpec.getDefaultInstance() : version.getSpec();
+    }
+
+    @Override
+    public void authorize(String namespace, Draft draft, Publisher publisher) {
+        PolicyDocument document = GatewayParser.document(draft.name());
+        GatewaySpec spec = parser.read(draft.name(), draft.type(), draft.content(), document);
+        requireRead(namespace, spec, publisher);
+        TargetConsent consent = TargetConsent.ofGateway(policies, publisher, namespace, draft.name());
+        IdentityHeaders identity = new IdentityHeaders(EffectiveRoute.claimHeaders(spec));
+        for (EffectiveRoute effective : EffectiveRoute.of(spec)) {
+            TrafficRoute route = EffectiveRoute.asTrafficRoute(effective.route());
+            consent.checkRoute(effective.position(), effective.namespace(namespace), route);
+            // A gateway may keep its own claims from a service.
+            identity.refuseChanges(
+                    effective.position(),
+                    route.getRequestHeaders().toBuilder().clearRemove().build(),
+                    document);
+        }
+        document.refuseEmptyConditions(/* sections= */ true);
+        document.throwIfInvalid();
+    }
+
+    private static void requireRead(String namespace, GatewaySpec spec, Publisher publisher) {
+        targets(namespace, spec).forEach((target, position) -> {
             try {
-                require.accept(RequiredPermission.read(
+                publisher.require(RequiredPermission.read(
                         AccessKind.ACCESS_KIND_SERVICES, target.namespace, NameRange.of(target.service)));
             } catch (StoreException e) {
                 throw new StoreException(
-                        e.code(), "gateway " + draft.name() + ": " + position + ": " + e.getMessage(), e.details(), e);
+                        e.code(),
+                        "gateway " + spec.getGateway() + ": " + position + ": " + e.getMessage(),
+                        e.details(),
+                        e);
             }
         });
     }

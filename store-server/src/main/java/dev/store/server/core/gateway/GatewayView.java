@@ -75,6 +75,23 @@ public final class GatewayView implements RecordView {
         return stored == null ? null : stored.versionFor(proxy);
     }
 
+    /** The headers that carry claims in the gateways of a namespace, and in other gateways that have routes into it. */
+    public Set<String> claimHeaders(String namespace) {
+        Set<String> headers = new HashSet<>();
+        published.forEach((own, gateways) -> gateways.values().stream()
+                .flatMap(StoredGateway::specs)
+                .filter(spec -> own.equals(namespace) || hasTargetsIn(spec, namespace))
+                .forEach(spec -> headers.addAll(EffectiveRoute.claimHeaders(spec))));
+        return headers;
+    }
+
+    private static boolean hasTargetsIn(GatewaySpec spec, String namespace) {
+        return spec.getHostsList().stream()
+                .flatMap(host -> host.getRoutesList().stream())
+                .anyMatch(route ->
+                        route.getTargetsCount() > 0 && route.getNamespace().equals(namespace));
+    }
+
     /** Adds a listener, which gets each namespace whose gateways have changed. It runs on the feed thread. */
     public void listen(Consumer<String> listener) {
         listeners.add(listener);

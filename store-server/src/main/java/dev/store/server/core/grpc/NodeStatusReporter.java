@@ -2,11 +2,14 @@ package dev.store.server.core.grpc;
 
 import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.TlsFigures;
+import dev.store.raft.Caller;
 import dev.store.raft.watch.WatchHub;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.tls.NodeTls;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,8 @@ public final class NodeStatusReporter {
     private final Supplier<List<String>> problems;
     private final LongSupplier uptimeSeconds;
     private final @Nullable NodeTls tls;
+    private volatile Function<Caller, CompletableFuture<List<String>>> dataProblems =
+            caller -> CompletableFuture.completedFuture(List.of());
 
     /**
      * Creates the reporter.
@@ -67,5 +72,17 @@ public final class NodeStatusReporter {
                 .addAllMemory(memory.toProto())
                 .setTls(encryption)
                 .build();
+    }
+
+    /** Sets the source of the problems that name stored data, and therefore depend on what the caller may read. */
+    public void reportDataProblems(Function<Caller, CompletableFuture<List<String>>> source) {
+        dataProblems = source;
+    }
+
+    /** Adds those problems to a status. */
+    public CompletableFuture<StatusResponse> withDataProblems(Caller caller, StatusResponse status) {
+        return dataProblems
+                .apply(caller)
+                .thenApply(found -> status.toBuilder().addAllProblems(found).build());
     }
 }

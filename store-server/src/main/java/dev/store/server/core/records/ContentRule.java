@@ -3,10 +3,10 @@ package dev.store.server.core.records;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
-import dev.store.raft.access.RequiredPermission;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the contents of a configuration group that members themselves interpret, such as traffic policies. The rule
@@ -39,11 +39,19 @@ public interface ContentRule {
     }
 
     /**
-     * Demands the permissions that the caller needs for a content, besides that of writing its entry.
-     *
-     * @param require fails unless the caller has the permission
+     * Refuses a content that would get around the protection of a service. It runs whenever a content is about to reach further
+     * clients, and on stored contents for the status of a member.
      */
-    default void authorize(String namespace, Draft draft, Consumer<RequiredPermission> require) {}
+    default void authorize(String namespace, Draft draft, Publisher publisher) {}
+
+    /**
+     * Describes the protection, such as TLS or authorization, that a change of an entry removes.
+     *
+     * @param draft null if the step has no new content
+     */
+    default List<String> lostProtection(String namespace, String name, ReleaseStep step, @Nullable Draft draft) {
+        return List.of();
+    }
 
     /**
      * Checks that the services that a content needs exist.

@@ -38,6 +38,19 @@ public final class PolicyDocument {
         return reader.zeros().contains(position);
     }
 
+    /**
+     * Adds an error for each condition that was read as an empty string, as an unset template variable leaves it.
+     *
+     * @param sections whether an empty list or mapping of conditions is an error too
+     */
+    public void refuseEmptyConditions(boolean sections) {
+        reader.emptyConditions().forEach((position, value) -> {
+            if (sections || (value.isValueNode() && !value.isNull())) {
+                problems.add(position, "is empty (expected: a condition; to match every request, remove the field)");
+            }
+        });
+    }
+
     /** A route with its methods and retry conditions in their canonical spelling. */
     public static TrafficRoute normalize(TrafficRoute route) {
         return PolicyParser.normalize(TrafficPolicy.newBuilder().addRoutes(route))

@@ -4,8 +4,10 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.store.api.v1.TrafficAuthorization;
 import dev.store.api.v1.TrafficCallerRule;
+import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficTargetTls;
+import dev.store.api.v1.TrafficValueMatch;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -54,6 +56,14 @@ final class PolicyFields {
                     || (descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE
                             && Set.of(TrafficAuthorization.getDescriptor(), TrafficTargetTls.getDescriptor())
                                     .contains(descriptor.getMessageType()));
+        }
+
+        /** Whether the field narrows a route, and does not if it is empty. An empty {@code exact} is a real condition. */
+        boolean isCondition() {
+            return descriptor.getName().equals("matches")
+                    || descriptor.getContainingType().equals(TrafficMatch.getDescriptor())
+                    || (descriptor.getContainingType().equals(TrafficValueMatch.getDescriptor())
+                            && !descriptor.hasPresence());
         }
 
         boolean isShare() {

@@ -16,10 +16,12 @@ import dev.store.server.core.settings.Suggestion;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ final class PolicyReader {
     private final PolicyProblems problems;
     private final boolean asWritten;
     private final Set<String> zeros = new LinkedHashSet<>();
+    private final Map<String, JsonNode> emptyConditions = new LinkedHashMap<>();
 
     /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
     PolicyReader(PolicyProblems problems, boolean asWritten) {
@@ -45,6 +48,11 @@ final class PolicyReader {
     /** The positions of the fields that were written as 0, which the message cannot tell from absent ones. */
     Set<String> zeros() {
         return zeros;
+    }
+
+    /** The conditions that were written without a value, by position. The message cannot tell them from absent ones. */
+    Map<String, JsonNode> emptyConditions() {
+        return emptyConditions;
     }
 
     TrafficPolicy read(JsonNode tree) {
@@ -84,6 +92,9 @@ final class PolicyReader {
             problems.add(path, "is empty (expected: a value; to lift this restriction, remove the field)");
             return;
         }
+        if (field.isCondition() && isEmpty(value)) {
+            emptyConditions.put(path, value);
+        }
         if (part && value.isNull()) {
             // A section whose lines are all commented out.
             return;
@@ -107,6 +118,16 @@ final class PolicyReader {
                 target.setField(descriptor, scalar);
             }
         }
+    }
+
+    private static boolean isEmpty(JsonNode value) {
+        if (value.isValueNode()) {
+            return value.isNull() || value.asText().isEmpty();
+        }
+        return value.isEmpty()
+                || (value.isArray()
+                        && StreamSupport.stream(value.spliterator(), false)
+                                .anyMatch(item -> item.isObject() && item.isEmpty()));
     }
 
     private boolean isMapping(String path, JsonNode value) {

@@ -84,6 +84,11 @@ public final class PolicyView implements RecordView, TrafficPolicies {
     }
 
     @Override
+    public Set<String> namespaces() {
+        return published.keySet();
+    }
+
+    @Override
     public void listen(Listener listener) {
         listeners.add(listener);
     }

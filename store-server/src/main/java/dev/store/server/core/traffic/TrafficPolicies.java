@@ -1,9 +1,11 @@
 package dev.store.server.core.traffic;
 
+import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.core.canary.CanaryCandidate;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,23 @@ public interface TrafficPolicies {
 
     /** A live view of the canary releases in a namespace, by service. */
     Map<String, CanaryPolicy> canaries(String namespace);
+
+    /** The namespaces that have policies, or once had. */
+    Set<String> namespaces();
+
+    /** The newest policy of a service; the default instance if it has none. */
+    default TrafficPolicy stable(String namespace, String service) {
+        TrafficVersion version = policy(namespace, service);
+        return version == null ? TrafficPolicy.getDefaultInstance() : version.getPolicy();
+    }
+
+    /** The canary policy of a service; the default instance if it has none. */
+    default TrafficPolicy canary(String namespace, String service) {
+        CanaryPolicy canary = canaries(namespace).get(service);
+        return canary == null
+                ? TrafficPolicy.getDefaultInstance()
+                : canary.version().getPolicy();
+    }
 
     /** The policy version that applies to a caller; null if there is none. */
     default @Nullable TrafficVersion policyFor(CanaryCandidate caller, String namespace, String service) {

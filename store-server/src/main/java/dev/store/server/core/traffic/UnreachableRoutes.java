@@ -54,6 +54,12 @@ final class UnreachableRoutes {
         return -1;
     }
 
+    /** Whether one match accepts every call of another. A regular expression is compared only with the same expression. */
+    static boolean covers(TrafficMatch wide, TrafficMatch narrow) {
+        return (wide.getPathRegex().isEmpty() || wide.getPathRegex().equals(narrow.getPathRegex()))
+                && covers(new Earlier(0, wide, null), narrow);
+    }
+
     private static boolean covers(Earlier wide, TrafficMatch narrow) {
         return coversPath(wide, narrow)
                 && coversMethods(wide.match, narrow)

@@ -45,7 +45,7 @@ public final class BuiltInModules {
                 new MaintenanceModule(),
                 services,
                 new ConfigModule(List.of(
-                        new PolicyPublication(traffic, policies, services.known()),
+                        new PolicyPublication(traffic, policies, services.known(), gateways::claimHeaders),
                         new GatewayPublication(gateway, gateways, certificates, policies, services.known()))),
                 new TrafficModule(traffic, policies, services.known(), threads.watches()),
                 new GatewayModule(gateway, gateways, policies, services.known()),

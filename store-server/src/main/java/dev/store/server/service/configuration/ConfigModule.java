@@ -17,6 +17,7 @@ import dev.store.server.service.configuration.format.JsonCache;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
 import dev.store.server.service.configuration.publish.PublishValidator;
+import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigView;
@@ -71,6 +72,7 @@ public final class ConfigModule implements ServerModule {
                         new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PROXY_POLICIES)),
                 new VersionExpiry(view, serverContext.reads(), System::currentTimeMillis),
                 serverContext.authorizer());
+        serverContext.statusReporter().reportDataProblems(new StoredContentCheck(context, rules)::problems);
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
                 serverContext.replica(),
                 records,

@@ -146,7 +146,7 @@ final class ConfigService implements BindableService {
                 caller,
                 request.getForce(),
                 request.getAllowUnknownServices());
-        Publication release = new Publication(context, order);
+        Publication release = new Publication(context, order, request.getKeepProtection());
         return request.getDryRun()
                 ? new DryRun(context, order, release).run()
                 : context.txnRunner().run(caller, release);
@@ -173,7 +173,10 @@ final class ConfigService implements BindableService {
                 .setAuthor(request.getAuthor())
                 .setComment(request.getComment())
                 .build();
-        return context.txnRunner().run(caller, new ConfigDeletionChange(caller, context, items, attribution));
+        return context.txnRunner()
+                .run(
+                        caller,
+                        new ConfigDeletionChange(caller, context, items, attribution, request.getKeepProtection()));
     }
 
     private CompletableFuture<ConfigGrayResponse> startGray(Caller caller, ConfigStartGrayRequest request) {

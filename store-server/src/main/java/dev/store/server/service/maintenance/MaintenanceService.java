@@ -88,7 +88,10 @@ public final class MaintenanceService implements BindableService {
     }
 
     private CompletableFuture<StatusResponse> status(Caller caller, StatusRequest request) {
-        return replica.localCalls().status().thenApply(metrics::complete);
+        return replica.localCalls()
+                .status()
+                .thenApply(metrics::complete)
+                .thenCompose(status -> metrics.withDataProblems(caller, status));
     }
 
     private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {

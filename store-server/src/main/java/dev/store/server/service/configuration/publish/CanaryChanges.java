@@ -7,6 +7,7 @@ import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.ReadConsistency;
@@ -18,11 +19,13 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.VersionNumbers;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts, updates, promotes and aborts canary releases. */
 public final class CanaryChanges {
+    private static final String START = ConfigGrpc.getStartGrayMethod().getFullMethodName();
+    private static final String PROMOTE = ConfigGrpc.getPromoteGrayMethod().getFullMethodName();
+
     private final ConfigContext context;
 
     public CanaryChanges(ConfigContext context) {
@@ -46,9 +52,11 @@ public final class CanaryChanges {
         final Caller caller;
         final EntryName name;
         final boolean endsCanary;
+        final ProtectionWarnings protection;
         final Set<String> warnings = new ConcurrentSkipListSet<>();
 
-        Change(Caller caller, EntryName name, boolean endsCanary) {
+        Change(Caller caller, EntryName name, boolean endsCanary, boolean keepProtection) {
+            this.protection = new ProtectionWarnings(caller, keepProtection);
             this.caller = caller;
             this.name = name;
             this.endsCanary = endsCanary;
@@ -71,6 +79,7 @@ public final class CanaryChanges {
                     .setVersion(endsCanary ? before.getGrayVersion() : after.getGrayVersion())
                     .setNewestVersion(after.getDeleted() ? 0 : after.getNewestVersion())
                     .addAllWarnings(warnings)
+                    .addAllWarnings(protection.committed())
                     .build();
         }
     }
@@ -78,17 +87,24 @@ public final class CanaryChanges {
     /** Starts a canary release, or changes the content or the rule of the active one. */
     public OptimisticTxnRunner.Change<ConfigGrayResponse> start(
             Caller caller, EntryName name, ConfigStartGrayRequest request) {
-        return new Change(caller, name, false) {
+        return new Change(caller, name, false, request.getKeepProtection()) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
-                return context.validator()
-                        .awaitFeatureLevel(Stream.of(name))
-                        .thenCompose(known -> planInPool(revision));
+                return context.validator().awaitFeatureLevel(Stream.of(name)).thenCompose(known -> {
+                    EntryState state = context.view().entry(name);
+                    return !request.hasDraft()
+                                    && state != null
+                                    && state.canary() != null
+                                    && context.validator().hasRule(name)
+                            ? content(state).thenCompose(kept -> planInPool(revision, state, kept))
+                            : planInPool(revision, state, null);
+                });
             }
 
-            private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(long revision) {
+            /** @param kept the canary version, if only the rule changes and the content must be checked again */
+            private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(
+                    long revision, @Nullable EntryState state, @Nullable ConfigEntry kept) {
                 return context.pool().submit(() -> {
-                    EntryState state = context.view().entry(name);
                     RecordCommand command = RecordCommand.by(caller);
                     PublishValidator.requireUnchanged(command, name, state);
                     command.whenModifiedAt(
@@ -98,6 +114,12 @@ public final class CanaryChanges {
                     long number = request.hasDraft()
                             ? putVersion(command, revision, name, state, request, this)
                             : keepVersion(command, name, state);
+                    if (kept != null) {
+                        context.validator().authorize(caller, START, Map.of(name, kept), command, revision);
+                    }
+                    if (state != null && state.canaryRecord() != null) {
+                        checkRuleChange(this, state.canaryRecord().getRule(), rule, request.hasDraft());
+                    }
                     command.put(
                             name.key(RecordKind.CONFIG_GRAY),
                             ConfigGrayRecord.newBuilder()
@@ -111,6 +133,28 @@ public final class CanaryChanges {
                 });
             }
         };
+    }
+
+    /** A new rule can move clients in both directions between the stable version and the canary version. */
+    private void checkRuleChange(Change change, ConfigGrayRule before, ConfigGrayRule after, boolean hasDraft) {
+        Set<String> lost = new LinkedHashSet<>();
+        if (hasDraft) {
+            lost.addAll(change.protection.planned());
+        } else if (!includes(before, after)) {
+            lost.addAll(context.validator().lostProtection(change.name, ReleaseStep.WIDEN_CANARY, null));
+        }
+        if (!includes(after, before)) {
+            context.validator()
+                    .lostProtection(change.name, ReleaseStep.NARROW_CANARY, null)
+                    .forEach(text -> lost.add(text + " (for the clients that leave the canary release)"));
+        }
+        change.protection.plan(List.copyOf(lost));
+    }
+
+    /** Whether two rules differ only in that the first selects a larger percentage, if at all. */
+    private static boolean includes(ConfigGrayRule wide, ConfigGrayRule narrow) {
+        return wide.toBuilder().setPercent(narrow.getPercent()).build().equals(narrow)
+                && (wide.getPercent() == 0 || (narrow.getPercent() > 0 && wide.getPercent() >= narrow.getPercent()));
     }
 
     private static void requireCanaryVersion(
@@ -162,7 +206,7 @@ public final class CanaryChanges {
                 name,
                 state,
                 request.getDraft().hasExpectedVersion() ? request.getDraft().getExpectedVersion() : null);
-        Publication release = new Publication(context, order);
+        Publication release = new Publication(context, order, change.protection);
         ConfigEntry next =
                 release.version(item, state, order).toBuilder().setGray(true).build();
         change.warnings.addAll(release.warnings());
@@ -195,13 +239,15 @@ public final class CanaryChanges {
     /** Makes the canary version the newest version. */
     public OptimisticTxnRunner.Change<ConfigGrayResponse> promote(
             Caller caller, EntryName name, ConfigEndGrayRequest request) {
-        return new Change(caller, name, true) {
+        return new Change(caller, name, true, request.getKeepProtection()) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
                 return content(state).thenCompose(version -> context.pool().submit(() -> {
                     context.validator().content(name, version.getType(), version.getContent());
                     RecordCommand command = RecordCommand.by(caller);
+                    context.validator().authorize(caller, PROMOTE, Map.of(name, version), command, revision);
+                    protection.plan(context.validator().lostProtection(name, ReleaseStep.WIDEN_CANARY, null));
                     PublishValidator.requireUnchanged(command, name, state);
                     PublishValidator.requireNoNewSchema(command, List.of(name), revision);
                     command.putReturningPrevious(
@@ -226,10 +272,17 @@ public final class CanaryChanges {
     /** Aborts a canary release. Its version stays in the history, marked as a canary version. */
     public OptimisticTxnRunner.Change<ConfigGrayResponse> abort(
             Caller caller, EntryName name, ConfigEndGrayRequest request) {
-        return new Change(caller, name, true) {
+        return new Change(caller, name, true, request.getKeepProtection()) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
+                return context.validator().hasRule(name)
+                        ? context.pool().submit(this::planNow)
+                        : CompletableFuture.completedFuture(planNow());
+            }
+
+            private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow() {
                 EntryState state = activeCanary(name, request);
+                protection.plan(context.validator().lostProtection(name, ReleaseStep.NARROW_CANARY, null));
                 RecordCommand command = RecordCommand.by(caller);
                 PublishValidator.requireUnchanged(command, name, state);
                 command.putReturningPrevious(
@@ -237,7 +290,7 @@ public final class CanaryChanges {
                         state.record().toBuilder().clearGrayVersion().build());
                 command.delete(name.key(RecordKind.CONFIG_GRAY));
                 command.thenRead(name.key(RecordKind.CONFIG));
-                return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(command));
+                return OptimisticTxnRunner.Plan.of(command);
             }
         };
     }

@@ -8,6 +8,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
@@ -28,11 +29,14 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     private final Caller caller;
     private final List<Item> items;
     private final ConfigEntry attribution;
+    private final ProtectionWarnings protection;
 
     /**
      * @param attribution carries the author and the comment
      */
-    public ConfigDeletionChange(Caller caller, ConfigContext context, List<Item> items, ConfigEntry attribution) {
+    public ConfigDeletionChange(
+            Caller caller, ConfigContext context, List<Item> items, ConfigEntry attribution, boolean keepProtection) {
+        this.protection = new ProtectionWarnings(caller, keepProtection);
         this.context = context;
         this.caller = caller;
         this.items = items;
@@ -69,6 +73,9 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                             .build()));
             PublishValidator.deleteOldVersions(command, item.name, state, firstKept);
         }
+        protection.plan(items.stream()
+                .flatMap(item -> context.validator().lostProtection(item.name, ReleaseStep.REPLACE, null).stream())
+                .toList());
         items.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
         return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(command));
     }
@@ -78,6 +85,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
         return ConfigDeleteResponse.newBuilder()
                 .setHeader(context.headers().at(result.getRevision()))
                 .addAllOutcomes(Publication.outcomes(result))
+                .addAllWarnings(protection.committed())
                 .build();
     }
 }

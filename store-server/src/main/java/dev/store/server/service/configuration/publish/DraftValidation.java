@@ -12,6 +12,7 @@ import dev.store.api.v1.ConfigValidateResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.SourceMap;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
@@ -68,12 +69,18 @@ public final class DraftValidation {
                             RecordCommand.by(caller),
                             revision,
                             /* allowUnknownServices= */ false);
-            return difference.stream()
-                    .map(message -> ConfigProblem.newBuilder()
+            List<ConfigProblem> problems = new ArrayList<>();
+            difference.ifPresent(message -> problems.add(ConfigProblem.newBuilder()
+                    .setMessage(message)
+                    .setWarning(!name.group().equals(SpringCompatibilityCheck.GROUP))
+                    .build()));
+            context.validator()
+                    .lostProtection(name, ReleaseStep.START_CANARY, version)
+                    .forEach(message -> problems.add(ConfigProblem.newBuilder()
                             .setMessage(message)
-                            .setWarning(!name.group().equals(SpringCompatibilityCheck.GROUP))
-                            .build())
-                    .toList();
+                            .setWarning(true)
+                            .build()));
+            return problems;
         } catch (StoreException e) {
             if (e.code() == ErrorCode.CONTENT_MALFORMED) {
                 return List.of(syntaxError(e));

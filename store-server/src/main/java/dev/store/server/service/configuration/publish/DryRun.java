@@ -51,7 +51,9 @@ public final class DryRun {
                     response.addOutcomes(outcome);
                 }
                 release.checkTogether(versions, RecordCommand.by(order.by()), revision);
-                return response.addAllWarnings(release.warnings()).build();
+                return response.addAllWarnings(release.warnings())
+                        .addAllWarnings(release.lostProtection())
+                        .build();
             });
         });
     }

@@ -19,6 +19,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -68,7 +69,15 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     private final Request order;
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
-    public Publication(ConfigContext context, Request order) {
+    private final ProtectionWarnings protection;
+
+    /** @param keepProtection whether to refuse versions that remove protection, instead of warning about them */
+    public Publication(ConfigContext context, Request order, boolean keepProtection) {
+        this(context, order, new ProtectionWarnings(order.by, keepProtection));
+    }
+
+    Publication(ConfigContext context, Request order, ProtectionWarnings protection) {
+        this.protection = protection;
         this.context = context;
         this.order = order;
     }
@@ -96,7 +105,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     }
 
     /** The current version, from which a draft may inherit metadata; null if there is none. */
-    private static @Nullable ConfigEntry kept(@Nullable EntryState state) {
+    static @Nullable ConfigEntry kept(@Nullable EntryState state) {
         return state != null && state.newest() != null && state.exists()
                 ? state.newest().entry()
                 : null;
@@ -146,6 +155,11 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         context.validator()
                 .checkTogether(
                         order.by, method.getFullMethodName(), versions, command, revision, order.allowUnknownServices);
+        ReleaseStep step =
+                order.cause == ConfigCause.CONFIG_CAUSE_GRAY ? ReleaseStep.START_CANARY : ReleaseStep.REPLACE;
+        protection.plan(versions.entrySet().stream()
+                .flatMap(next -> context.validator().lostProtection(next.getKey(), step, next.getValue()).stream())
+                .toList());
     }
 
     private void put(RecordCommand command, EntryName name, @Nullable EntryState state, ConfigEntry next, long young) {
@@ -221,6 +235,10 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         return warnings;
     }
 
+    List<String> lostProtection() {
+        return protection.planned();
+    }
+
     static boolean differs(@Nullable EntryState state, ConfigEntry next) {
         if (state == null || state.newest() == null || !state.exists()) {
             return true;
@@ -235,7 +253,10 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     @Override
     public ConfigPublishResponse response(CommandResult result) {
-        return response(context, result).toBuilder().addAllWarnings(warnings).build();
+        return response(context, result).toBuilder()
+                .addAllWarnings(warnings)
+                .addAllWarnings(protection.committed())
+                .build();
     }
 
     static ConfigPublishResponse response(ConfigContext context, CommandResult result) {

@@ -10,6 +10,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
@@ -18,6 +19,7 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.EntryName;
@@ -155,15 +157,15 @@ public final class PublishValidator {
             RecordCommand command,
             long revision,
             boolean allowUnknownServices) {
+        authorize(caller, method, versions, command, revision);
         rules.forEach((group, rule) -> {
             List<ContentRule.Draft> drafts = new ArrayList<>();
             versions.forEach((name, next) -> {
                 if (name.group().equals(group)) {
-                    drafts.add(new ContentRule.Draft(name.name(), next.getType(), next.getContent()));
+                    drafts.add(draft(name, next));
                 }
             });
-            drafts.forEach(draft ->
-                    rule.authorize(caller.namespace(), draft, needed -> authorizer.require(caller, method, needed)));
+
             if (!allowUnknownServices) {
                 drafts.forEach(draft -> rule.checkServices(caller.namespace(), draft));
             }
@@ -178,6 +180,48 @@ public final class PublishValidator {
                 command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), revision);
             }
         });
+    }
+
+    /** Applies {@link ContentRule#authorize} to versions that are about to reach further clients. */
+    void authorize(
+            Caller caller, String method, Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
+        PermissionSet granted = authorizer.isAccessControlOff()
+                ? PermissionSet.ALL
+                : authorizer.table().permissions(caller);
+        EntryPublisher publisher =
+                new EntryPublisher(view, granted, needed -> authorizer.require(caller, method, needed));
+        versions.forEach((name, version) -> {
+            ContentRule rule = rules.get(name.group());
+            if (rule != null) {
+                rule.authorize(name.namespace(), draft(name, version), publisher);
+            }
+        });
+        publisher.guard(command, revision);
+    }
+
+    /**
+     * Describes the protection that a change of an entry removes.
+     *
+     * @param next null if the step has no new content
+     */
+    List<String> lostProtection(EntryName name, ReleaseStep step, @Nullable ConfigEntry next) {
+        ContentRule rule = rules.get(name.group());
+        if (rule == null) {
+            return List.of();
+        }
+        List<String> lost =
+                rule.lostProtection(name.namespace(), name.name(), step, next == null ? null : draft(name, next));
+        return ProtectionWarnings.shortened(lost).stream()
+                .map(text -> name + ": " + text)
+                .toList();
+    }
+
+    boolean hasRule(EntryName name) {
+        return rules.containsKey(name.group());
+    }
+
+    static ContentRule.Draft draft(EntryName name, ConfigEntry version) {
+        return new ContentRule.Draft(name.name(), version.getType(), version.getContent());
     }
 
     /**

@@ -25,12 +25,14 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
     private final EntryName name;
     private final ConfigRollbackRequest request;
     private final Caller caller;
+    private final ProtectionWarnings protection;
 
     public Rollback(Caller caller, ConfigContext context, EntryName name, ConfigRollbackRequest request) {
         this.context = context;
         this.name = name;
         this.request = request;
         this.caller = caller;
+        this.protection = new ProtectionWarnings(caller, request.getKeepProtection());
     }
 
     @Override
@@ -38,7 +40,7 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
         return context.records()
                 .reads()
                 .large(ReadOptions.getDefaultInstance(), view -> old(new ConfigKeyspaceReader(view)))
-                .thenCompose(old -> new Publication(context, order(old)).plan(revision));
+                .thenCompose(old -> new Publication(context, order(old), protection).plan(revision));
     }
 
     private ConfigEntry old(ConfigKeyspaceReader stored) {
@@ -75,6 +77,8 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
 
     @Override
     public ConfigPublishResponse response(CommandResult result) {
-        return Publication.response(context, result);
+        return Publication.response(context, result).toBuilder()
+                .addAllWarnings(protection.committed())
+                .build();
     }
 }

@@ -23,6 +23,7 @@ import dev.store.server.testing.ScriptedReplica;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,8 +53,8 @@ class PolicyFeatureLevelTest {
                 replica, new Reads(replica, pool, timeout), new RecordFeed(List.of(), failure -> {}), timeout);
         PolicyParser parser = new PolicyParser(ConfigModule.trees());
         ConfigView entries = new ConfigView(neverCalled(ConfigView.Listener.class));
-        PolicyPublication rule =
-                new PolicyPublication(parser, new PolicyView(parser), neverCalled(ServiceDirectory.class));
+        PolicyPublication rule = new PolicyPublication(
+                parser, new PolicyView(parser), neverCalled(ServiceDirectory.class), namespace -> Set.of());
         var unused = new PublishValidator(
                         entries,
                         List.of(rule),

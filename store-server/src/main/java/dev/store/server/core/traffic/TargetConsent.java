@@ -1,0 +1,140 @@
+package dev.store.server.core.traffic;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficTarget;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.records.Publisher;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Checks that a policy or a gateway may send traffic to other services. A proxy calls a route's target with the identity of its own
+ * application, on a path that the route's author chooses. Every caller may read the target, so the author needs more: write
+ * permission on the target or on its policy, or the consent of its owner.
+ *
+ * <p>The consent is a label of the target's policy. It is not a field, because an older member ignores a whole policy, with its
+ * authorization, if it does not know one of the fields.
+ */
+public final class TargetConsent {
+    private static final String LABEL = "routes-from";
+
+    private record Service(String namespace, String name) {}
+
+    private final TrafficPolicies policies;
+    private final Publisher publisher;
+    private final Service source;
+    private final boolean isGateway;
+    private final Set<Service> followed = new HashSet<>();
+
+    private TargetConsent(TrafficPolicies policies, Publisher publisher, Service source, boolean isGateway) {
+        this.policies = policies;
+        this.publisher = publisher;
+        this.source = source;
+        this.isGateway = isGateway;
+    }
+
+    /** The check for the routes of a gateway. */
+    public static TargetConsent ofGateway(
+            TrafficPolicies policies, Publisher publisher, String namespace, String gateway) {
+        return new TargetConsent(policies, publisher, new Service(namespace, gateway), true);
+    }
+
+    static TargetConsent ofPolicy(TrafficPolicies policies, Publisher publisher, String namespace, String service) {
+        TargetConsent consent = new TargetConsent(policies, publisher, new Service(namespace, service), false);
+        consent.followed.add(consent.source);
+        return consent;
+    }
+
+    /** Checks the targets and the mirror of a route, and all services to which the targets' policies pass its requests on. */
+    public void checkRoute(String position, String namespace, TrafficRoute route) {
+        for (int i = 0; i < route.getTargetsCount(); i++) {
+            TrafficTarget target = route.getTargets(i);
+            String field = position + ".targets[" + i + "].service";
+            check(field, namespace, target.getService());
+            if (target.getSubset().isEmpty()) {
+                follow(field, namespace, target.getService());
+            }
+        }
+        check(position + ".mirror.service", namespace, route.getMirror().getService());
+    }
+
+    void follow(String position, String namespace, String first) {
+        Deque<String> pending = new ArrayDeque<>(List.of(first));
+        while (!pending.isEmpty()) {
+            String service = pending.remove();
+            if (!followed.add(new Service(namespace, service))) {
+                continue;
+            }
+            String through = position + ", through the policy of " + service;
+            for (TrafficPolicy policy :
+                    List.of(policies.stable(namespace, service), policies.canary(namespace, service))) {
+                for (TrafficRoute route : policy.getRoutesList()) {
+                    route.getTargetsList().forEach(target -> check(through, namespace, target.getService()));
+                    check(through, namespace, route.getMirror().getService());
+                }
+                ResolvedPolicy.leadsTo(policy).forEach(pending::add);
+            }
+        }
+    }
+
+    /** @param service empty for the service of the policy that names it */
+    void check(String position, String namespace, String service) {
+        Service target = new Service(namespace, service);
+        if (service.isEmpty() || (!isGateway && target.equals(source))) {
+            return;
+        }
+        RequiredPermission onService =
+                RequiredPermission.write(AccessKind.ACCESS_KIND_SERVICES, namespace, NameRange.of(service));
+        String entry = PolicyParser.GROUP + "/" + service;
+        RequiredPermission onPolicy =
+                RequiredPermission.write(AccessKind.ACCESS_KIND_CONFIGURATION, namespace, NameRange.of(entry));
+        if (publisher.has(onService) || publisher.has(onPolicy) || consents(target)) {
+            return;
+        }
+        try {
+            publisher.require(onService);
+        } catch (StoreException e) {
+            throw new StoreException(
+                    e.code(),
+                    (isGateway ? "gateway " : "traffic policy of ") + source.name + ": " + position
+                            + ": sending traffic to " + service
+                            + " needs write permission on that service or its policy, or the label " + LABEL + "="
+                            + nameFor(target) + " on " + entry + ": " + e.getMessage(),
+                    e.details(),
+                    e);
+        }
+    }
+
+    private boolean consents(Service target) {
+        String label = publisher
+                .labels(target.namespace, PolicyParser.GROUP, target.name)
+                .getOrDefault(LABEL, "");
+        List<String> sources = List.of(label.split("[, ]+", -1));
+        boolean isNeighbor = target.namespace.equals(source.namespace);
+        if (sources.contains(nameFor(target)) || (isNeighbor && sources.contains("*"))) {
+            return true;
+        }
+        // A gateway calls with its own identity, so a rule that names it is consent. A policy uses the identity of its
+        // callers.
+        return isGateway
+                && isNeighbor
+                && policies.stable(target.namespace, target.name).getAuthorization().getAllowList().stream()
+                        .anyMatch(rule -> rule.getFromList().contains(source.name));
+    }
+
+    /** The source as a target's label lists it: {@code SERVICE} or {@code [NAMESPACE/]GROUP/NAME}. No part can contain a slash. */
+    private String nameFor(Service target) {
+        String entry = (isGateway ? "store.gateway" : PolicyParser.GROUP) + "/" + source.name;
+        if (!target.namespace.equals(source.namespace)) {
+            return source.namespace + "/" + entry;
+        }
+        return isGateway ? entry : source.name;
+    }
+}

@@ -1,0 +1,153 @@
+package dev.store.server.service.configuration.publish;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.records.ContentRule;
+import dev.store.server.service.configuration.request.ConfigPermissions;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the policies and gateways that are in use, but that their publishers could not publish now: an older version of Store accepted
+ * them, or a permission, a consent or a gateway has changed since. The list is computed on demand, and kept until one of these changes.
+ */
+public final class StoredContentCheck {
+    private static final int MAX_LISTED = 100;
+
+    /** A member must report its status also while it cannot read. It then reports the previous list. */
+    private static final long TIMEOUT_MILLIS = 1_000;
+
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    private record Version(EntryName name, long number) {}
+
+    private record Refusal(EntryName name, String text) {}
+
+    private record Inputs(List<Version> versions, AccessTable access) {}
+
+    private final ConfigContext context;
+    private final Map<String, ContentRule> rules = new TreeMap<>();
+    private volatile List<Refusal> latest = List.of();
+
+    // Guarded by this. The result belongs to these inputs.
+    private @Nullable Inputs checked;
+
+    private CompletableFuture<List<Refusal>> result = CompletableFuture.completedFuture(List.of());
+
+    public StoredContentCheck(ConfigContext context, List<ContentRule> rules) {
+        this.context = context;
+        rules.forEach(rule -> this.rules.put(rule.group(), rule));
+    }
+
+    /** One line for each such version that the caller may read. The future never fails. */
+    public CompletableFuture<List<String>> problems(Caller caller) {
+        PermissionSet permissions = context.authorizer().permissions(caller);
+        return refusals()
+                .exceptionally(failure -> latest)
+                .completeOnTimeout(latest, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .thenApply(all -> shortened(all.stream()
+                        .filter(refusal -> permissions.allows(ConfigPermissions.readPermission(refusal.name)))
+                        .map(Refusal::text)
+                        .toList()));
+    }
+
+    private static List<String> shortened(List<String> all) {
+        String rest = (all.size() - MAX_LISTED) + " more policies or gateways would be refused now";
+        return all.size() <= MAX_LISTED
+                ? all
+                : Stream.concat(all.stream().limit(MAX_LISTED), Stream.of(rest)).toList();
+    }
+
+    private synchronized CompletableFuture<List<Refusal>> refusals() {
+        Inputs now = new Inputs(versionsInUse(), context.authorizer().table());
+        if (now.versions.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        if (result.isDone() && (result.isCompletedExceptionally() || !now.equals(checked))) {
+            checked = now;
+            result = CompletableFuture.completedFuture(now).thenCompose(this::checkAll);
+        }
+        return result;
+    }
+
+    /** Jumps from namespace to namespace, so that the entries of other groups cost nothing. */
+    private List<Version> versionsInUse() {
+        List<Version> versions = new ArrayList<>();
+        NavigableMap<EntryName, EntryState> all = context.view().entriesAfter(new EntryName("", "", ""), true);
+        EntryName next = all.ceilingKey(new EntryName("", "", ""));
+        while (next != null) {
+            String namespace = next.namespace();
+            for (String group : rules.keySet()) {
+                all.subMap(new EntryName(namespace, group, ""), new EntryName(namespace, group + "\0", ""))
+                        .forEach((name, state) -> LongStream.of(
+                                        state.newestNumber(), state.record().getGrayVersion())
+                                .filter(number -> number > 0)
+                                .forEach(number -> versions.add(new Version(name, number))));
+            }
+            next = all.ceilingKey(new EntryName(namespace + "\0", "", ""));
+        }
+        return versions;
+    }
+
+    private CompletableFuture<List<Refusal>> checkAll(Inputs inputs) {
+        return context.records().reads().large(LOCAL, view -> {
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+            latest = inputs.versions.stream()
+                    .flatMap(version -> stored
+                            .findVersion(version.name, version.number)
+                            .flatMap(entry -> check(version.name, entry, inputs.access))
+                            .stream())
+                    .toList();
+            return latest;
+        });
+    }
+
+    private Optional<Refusal> check(EntryName name, ConfigEntry entry, AccessTable access) {
+        PermissionSet granted = access.mode() == AccessMode.ACCESS_MODE_OFF
+                ? PermissionSet.ALL
+                : access.permissions(entry.getPrincipal());
+        // Only sending traffic matters here, so a consent also settles the case of a publisher whose account is gone.
+        Consumer<RequiredPermission> require = needed -> {
+            if (!needed.anyOf().contains(AccessAction.ACCESS_ACTION_READ)) {
+                granted.require(needed);
+            }
+        };
+        try {
+            Objects.requireNonNull(rules.get(name.group()))
+                    .authorize(
+                            name.namespace(),
+                            PublishValidator.draft(name, entry),
+                            new EntryPublisher(context.view(), granted, require));
+            return Optional.empty();
+        } catch (StoreException e) {
+            return Optional.of(new Refusal(
+                    name,
+                    name + " (namespace " + name.namespace() + ", version " + entry.getVersion()
+                            + ") would be refused now: " + e.getMessage()));
+        }
+    }
+}
