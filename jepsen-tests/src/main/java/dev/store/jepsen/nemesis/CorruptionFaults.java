@@ -119,28 +119,23 @@ final class CorruptionFaults {
         return awaitRecovery(cluster, node);
     }
 
-    /** Waits until the node serves requests or exits. Replaces it if it exits or cannot read all of its data. */
+    /** Waits until the node can read all of its data, which may take a repair, or exits. Replaces it if it exits. */
     private static String awaitRecovery(Cluster cluster, Node victim) {
         long revision = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                 .client()
                 .status()
                 .getHeader()
                 .getRevision();
-        boolean back = Await.value(FaultContext.RECOVERY_TIMEOUT, victim + " to serve requests or exit", () -> {
+        boolean back = Await.value(FaultContext.RECOVERY_TIMEOUT, victim + " to read all of its data or exit", () -> {
             if (!victim.isRunning()) {
                 return Optional.of(false);
             }
-            return victim.client().status().getHeader().getRevision() >= revision
+            return victim.client().status().getHeader().getRevision() >= revision && readsAll(victim)
                     ? Optional.of(true)
                     : Optional.empty();
         });
-        if (back && readsAll(victim)) {
+        if (back) {
             return Recovery.BY_ITSELF.phrase();
-        }
-        if (victim.isRunning()) {
-            victim.kill();
-            MembershipChanges.replace(cluster, victim);
-            return Recovery.UNREADABLE.phrase() + "; replaced";
         }
         int code = victim.awaitExit(FaultContext.RECOVERY_TIMEOUT);
         MembershipChanges.replace(cluster, victim);
@@ -195,6 +190,8 @@ final class CorruptionFaults {
         Optional<Path> choose(Path data, java.util.Random random) {
             try (Stream<Path> all = Files.walk(data)) {
                 List<Path> found = all.filter(Files::isRegularFile)
+                        // A node never reads the files that it has set aside.
+                        .filter(path -> !path.startsWith(data.resolve("damaged")))
                         .filter(path -> path.toString().contains(directory))
                         .filter(path -> path.getFileName().toString().matches(pattern))
                         .sorted()

@@ -14,7 +14,7 @@ public enum Recovery {
     BY_ITSELF("back by itself"),
     /** The node reported that it cannot use its data, and exited. */
     STOPPED("stopped with"),
-    /** The node started, but a file that it does not read at start-up is corrupted. */
+    /** The node started, but a file that it does not read at start-up is corrupted. Only in stored runs: this is now a violation. */
     UNREADABLE("serves, but cannot read all that it has");
 
     private final String phrase;
