@@ -76,6 +76,9 @@ final class EmptyDisksFault {
         });
         survivors.forEach(Node::start);
         emptied.forEach(Node::start);
+        // The outage may have used up the run's time, and the checkers need operations on the reunited cluster.
+        context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        Await.sleep(FaultContext.LASTING);
         return ProcessFaults.names(emptied) + " founded a second cluster; " + ProcessFaults.names(survivors)
                 + " returned after a " + (crash ? "crash" : "shutdown") + ", kept the data and stayed out";
     }
@@ -93,6 +96,10 @@ final class EmptyDisksFault {
             if (!status.getLeader().isEmpty()) {
                 throw new HarnessException(
                         "two histories have mixed: the survivor " + survivor + " has the leader " + status.getLeader());
+            }
+            if (status.getProblemsList().stream().noneMatch(problem -> problem.contains("another history"))) {
+                throw new HarnessException("the survivor " + survivor + " does not report the second cluster: "
+                        + status.getProblemsList());
             }
         }
         put(client(emptied.get(0)), secondKey, "the second cluster, after it has met a survivor");
