@@ -115,7 +115,7 @@ record ClusterLayout(
             throw new LocalFailure(
                     "CLUSTER_DAMAGED",
                     file + " cannot be read: " + e.getMessage(),
-                    "Delete the directory, or choose another one with --dir.",
+                    "Correct the file, move the directory aside, or choose another one with --dir.",
                     ExitCode.FAILED);
         }
     }
