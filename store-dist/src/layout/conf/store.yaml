@@ -17,6 +17,8 @@ raft:
 # The same on all nodes. Each member is NAME=RAFT_ADDRESS/CLIENT_ADDRESS.
 #cluster:
 #  name: production
+#  # Change this to never once the cluster runs, so that nodes with lost disks cannot found a second one.
+#  founding: all
 #  members:
 #    - n1=10.0.0.1:7401/10.0.0.1:7400
 #    - n2=10.0.0.2:7401/10.0.0.2:7400

@@ -130,15 +130,14 @@ final class ClusterStart extends LocalCommand {
                     "OTHER_PLAN",
                     "the cluster in " + directory + " has " + layout.size() + " nodes from port " + layout.basePort()
                             + ", which differs from the options",
-                    "Start it without --nodes and --base-port, delete it with `store cluster destroy`,"
-                            + " or choose another directory with --dir.",
+                    "Start it without --nodes and --base-port," + " or choose another directory with --dir.",
                     ExitCode.CONFLICT);
         }
         if (secure && !layout.secure()) {
             throw new LocalFailure(
                     "OTHER_PLAN",
                     "the cluster in " + directory + " was started without --secure",
-                    "Delete it with `store cluster destroy`, or choose another directory with --dir.",
+                    "Start it without --secure, or choose another directory with --dir.",
                     ExitCode.CONFLICT);
         }
         return layout;

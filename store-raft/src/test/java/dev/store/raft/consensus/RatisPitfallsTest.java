@@ -175,7 +175,7 @@ class RatisPitfallsTest {
             cluster.stop(odd);
             assertThatThrownBy(() -> cluster.restart(odd))
                     .isInstanceOf(ReplicaException.class)
-                    .hasMessageContaining("add the member again");
+                    .hasMessageContaining("Keep the data directory");
         }
     }
 

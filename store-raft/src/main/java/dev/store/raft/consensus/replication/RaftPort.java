@@ -158,6 +158,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     public void start() throws IOException {
         server.start();
         started = true;
+        recipientCheck.founding().started();
         stopPauseMonitor();
         elections.started(server.getProperties());
     }

@@ -82,11 +82,19 @@ public final class DurableAppends {
         if (request.getEntriesCount() == 0) {
             // Entries that this member wrote as leader become synced without any request completing here.
             releaseSynced();
-            return follower.append(request);
+            return follower.append(request).thenApply(this::withSyncedCommit);
         }
         CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
         sequential.execute(() -> start(request, result));
         return result;
+    }
+
+    /** Ratis can report a commit index that is not synced here. After a crash, {@link LostEntriesCheck} would take that for a loss. */
+    private AppendEntriesReplyProto withSyncedCommit(AppendEntriesReplyProto reply) {
+        long synced = follower.flushIndex();
+        return reply.getFollowerCommit() <= synced
+                ? reply
+                : reply.toBuilder().setFollowerCommit(synced).build();
     }
 
     /** Runs tasks while no request is between Ratis' check of its term and the append of its entries. */

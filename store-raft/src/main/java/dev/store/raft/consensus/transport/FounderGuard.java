@@ -111,7 +111,8 @@ public final class FounderGuard {
         if (sender.isForming() && !mayFound) {
             return false;
         }
-        if (message instanceof RequestVoteRequestProto vote && (hasEmptyLog(vote) || sender.isForming())) {
+        if (message instanceof RequestVoteRequestProto vote
+                && (hasEmptyLog(vote) || (sender.isForming() && !isFromFirstElection(vote)))) {
             if (!vote.getPreVote() && emptyCandidates.size() < MAX_CANDIDATES) {
                 emptyCandidates.put(header.getRequestorId(), vote.getCandidateTerm());
             }

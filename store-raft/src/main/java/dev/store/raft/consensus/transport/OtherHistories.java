@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,11 @@ final class OtherHistories {
     private static final int MAX_MEMBERS = 32;
     private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
 
+    private static final String ADVICE =
+            "the cluster was founded twice, and the two histories exchange no data. Keep all data"
+                    + " directories, and back up each side with `store snapshot save FILE --stale`, or with `--from-data DIR` on a"
+                    + " stopped member, which needs no login (\"Two histories\" in docs/operations/cluster.md)";
+
     /** By member name. Guarded by this. */
     private final Map<String, Meeting> meetings = new TreeMap<>();
 
@@ -31,17 +37,19 @@ final class OtherHistories {
             return;
         }
         String problem = "member \"" + name + "\" belongs to another history of this cluster (its founding id: "
-                + theirs.describe() + "; this member's: " + ours.describe() + "). The cluster was founded twice, and"
-                + " the two exchange no data. Keep all data directories, and back up each side with `store snapshot"
-                + " save FILE --stale`; see \"Two histories\" in docs/operations/cluster.md";
+                + theirs.describe() + "; this member's: " + ours.describe() + ")";
         if (meetings.put(name, new Meeting(problem, System.nanoTime())) == null) {
-            LOG.error("{}", problem);
+            LOG.error("{}: {}", problem, ADVICE);
         }
     }
 
     synchronized List<String> problems() {
         expire();
-        return meetings.values().stream().map(Meeting::problem).toList();
+        return meetings.isEmpty()
+                ? List.of()
+                : List.of(meetings.values().stream()
+                        .map(Meeting::problem)
+                        .collect(Collectors.joining(", ", "", ": " + ADVICE)));
     }
 
     private void expire() {

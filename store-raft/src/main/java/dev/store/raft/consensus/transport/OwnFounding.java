@@ -42,6 +42,7 @@ public final class OwnFounding implements FoundingCheck {
     private volatile FoundingId stored;
 
     private volatile RaftServer.@Nullable Division division;
+    private volatile boolean logOpened;
 
     OwnFounding(Path directory, FoundingId stored) {
         this.directory = directory;
@@ -70,6 +71,11 @@ public final class OwnFounding implements FoundingCheck {
     /** Reads the configurations of this division from now on. */
     public void follow(RaftServer.Division started) {
         division = started;
+    }
+
+    /** Records that Ratis has opened the log. */
+    public void started() {
+        logOpened = true;
     }
 
     /** Returns a copy of a peer that carries an id in a configuration. */
@@ -102,24 +108,38 @@ public final class OwnFounding implements FoundingCheck {
     @Override
     public FoundingId id() {
         RaftServer.Division raft = division;
-        if (stored.isFinal() || raft == null || raft.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
+        if (stored.isFinal() || raft == null || !hasOpenedLog(raft)) {
             return stored;
         }
         // In this order: a configuration that was read first might be truncated before its index is committed.
         long committed = raft.getRaftLog().getLastCommittedIndex();
         RaftConfiguration configuration = raft.getRaftConf();
-        if (configuration.getLogEntryIndex() < 0) {
+        long index = configuration.getLogEntryIndex();
+        // A first leader writes its initial configuration to the log a moment before Ratis gives it an index.
+        if (index < 0 && !raft.getInfo().isLeader()) {
             return stored;
         }
         FoundingId logged = idOf(configuration.getCurrentPeers());
-        if (configuration.getLogEntryIndex() <= committed) {
+        if (index >= 0 && index <= committed) {
             adopt(logged.isKnown() ? logged : FoundingId.UPGRADED);
         }
         return stored.committed() || !logged.isKnown() ? stored : logged.proposed();
     }
 
+    /** Stays true during a shutdown, in which a log without an id would look like an existing cluster to other founders. */
+    private boolean hasOpenedLog(RaftServer.Division raft) {
+        return logOpened || raft.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
+    }
+
+    /** Takes the id of a leader whose request is admitted. An empty member also reports that its leader's cluster is forming. */
+    void followLeader(FoundingId leader) {
+        if (leader.committed() || (leader.isForming() && !stored.isKnown())) {
+            adopt(leader);
+        }
+    }
+
     /** Stores an id, unless this member has a final one. */
-    void adopt(FoundingId id) {
+    private void adopt(FoundingId id) {
         if (stored.isFinal() || stored.equals(id)) {
             return;
         }
@@ -178,7 +198,7 @@ public final class OwnFounding implements FoundingCheck {
         return !problems().isEmpty();
     }
 
-    /** One line for each member of another history. */
+    /** Names the members of other histories, if there are any. */
     public List<String> problems() {
         return others.problems();
     }

@@ -139,8 +139,8 @@ public final class RecipientCheck implements ServerInterceptor {
             return "member " + self + " " + foreign;
         }
         String refusal = refusalWithinHistory(request, sender, message);
-        if (refusal == null && fromLeader && sender.committed()) {
-            founding.adopt(sender);
+        if (refusal == null && fromLeader) {
+            founding.followLeader(sender);
         }
         if (refusal == null && message instanceof AppendEntriesRequestProto append) {
             lostEntries.inspect(append);

@@ -139,7 +139,14 @@ class DurableAppendsTest {
 
         var heartbeat = appends.append(AppendEntriesRequestProto.getDefaultInstance());
 
-        assertThat(heartbeat).isSameAs(follower.replies.get(1));
+        follower.replies
+                .get(1)
+                .complete(AppendEntriesReplyProto.newBuilder()
+                        .setFollowerCommit(follower.flushIndex + 1)
+                        .build());
+        assertThat(heartbeat.getNow(null).getFollowerCommit())
+                .as("only what is synced")
+                .isEqualTo(follower.flushIndex);
         assertThat(alreadyInTheLog).isDone();
     }
 
