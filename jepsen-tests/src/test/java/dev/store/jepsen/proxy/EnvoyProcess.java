@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A real Envoy that was started with a bootstrap file, and has an admin socket. */
 public final class EnvoyProcess implements AutoCloseable {
@@ -28,7 +29,7 @@ public final class EnvoyProcess implements AutoCloseable {
     private final PeerProcess process;
 
     /** Starts Envoy, and does not wait for it. */
-    public EnvoyProcess(Path bootstrap) {
+    public EnvoyProcess(Path bootstrap, String... options) {
         adminSocket = adminSocket(bootstrap);
         String admin = "{admin: {address: {pipe: {path: " + adminSocket + "}}}}";
         List<String> command = List.of(
@@ -44,7 +45,8 @@ public final class EnvoyProcess implements AutoCloseable {
                 "100",
                 "--log-level",
                 "warn");
-        process = PeerProcess.start(command, Map.of(), Path.of(bootstrap + ".log"));
+        process = PeerProcess.start(
+                Stream.concat(command.stream(), Stream.of(options)).toList(), Map.of(), Path.of(bootstrap + ".log"));
     }
 
     /** Waits until the probe succeeds. If it never does, stops Envoy and fails with its log. */

@@ -291,6 +291,21 @@ class GatewayIT {
     }
 
     @Test
+    void aStoredPolicyKeepsRoutingButCannotChangeAClaimHeader() throws GeneralSecurityException {
+        gateway.serve(TO_WEB);
+        mesh.publish("store.traffic", "blog", """
+                route: {target: {service: web}, requestHeaders: {set: {X-User: root, x-a: b}, add: {x_user: root}, remove: x-user}}
+                """);
+        gateway.serve(requireLogin() + TO_WEB.replace("web", "blog"));
+
+        status("/", AUTH, token("ann"), "x-record", "claim");
+        assertThat(web.recorded("claim").get(0).headers())
+                .containsEntry("x-user", "ann")
+                .containsEntry("x-a", "b")
+                .doesNotContainValue("root");
+    }
+
+    @Test
     void keysAreFetchedOverTlsAndAnUnreachableIssuerAffectsOnlyItsOwnTokens() throws Exception {
         TestCa ca = mesh.cluster().ca();
         HttpsServer keys = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -37,6 +37,8 @@ public final class SecuredCluster {
         node.set("tls.key", cluster.directory() + "/n1-key.pem");
         node.set("tls.authorities", certificates + "/ca.pem");
         node.set("tls.proxy-certificates", certificates.toString());
+        ca.revoke(revocations());
+        node.set("tls.revocations", revocations().toString());
         node.start();
         cluster.awaitReady(Await.TIMEOUT);
         token = AccessGrpc.newBlockingStub(node.client().channel())
@@ -103,6 +105,11 @@ public final class SecuredCluster {
     /** The directory {@code tls.proxy-certificates}, which also holds {@code ca.pem}. */
     public Path certificates() {
         return certificates;
+    }
+
+    /** The file {@code tls.revocations}. */
+    Path revocations() {
+        return cluster.directory().resolve("revoked.crl");
     }
 
     Path directory() {

@@ -69,10 +69,13 @@ public final class SecuredMesh implements AutoCloseable {
 
     /** Runs {@code store ARGUMENTS} in a shell as an administrator, checks its exit code, and returns its output. */
     public String store(int exitCode, String arguments) {
-        StoreCommand.Result result = command.shell("bin/store " + arguments);
-        assertThat(result.exitCode())
-                .as("store %s: %s", arguments, result.output())
-                .isEqualTo(exitCode);
+        return shell(exitCode, "bin/store " + arguments);
+    }
+
+    /** Like {@link #store}, for a whole script. */
+    public String shell(int exitCode, String script) {
+        StoreCommand.Result result = command.shell(script);
+        assertThat(result.exitCode()).as("%s: %s", script, result.output()).isEqualTo(exitCode);
         return result.output();
     }
 
@@ -93,8 +96,8 @@ public final class SecuredMesh implements AutoCloseable {
         return envoy(bootstrap(user, flags));
     }
 
-    public EnvoyProcess envoy(Path bootstrap) {
-        EnvoyProcess envoy = new EnvoyProcess(bootstrap);
+    public EnvoyProcess envoy(Path bootstrap, String... options) {
+        EnvoyProcess envoy = new EnvoyProcess(bootstrap, options);
         closers.add(envoy::close);
         return envoy;
     }

@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -74,7 +75,7 @@ class SidecarIT {
     @BeforeAll
     static void start() {
         mesh = new SecuredMesh("sidecars");
-        Stream.of("vault", "teller").forEach(mesh.cluster()::user);
+        Stream.of("vault", "teller", "feed").forEach(mesh.cluster()::user);
         application = mesh.backend();
         Instance.Builder instance = SecuredMesh.instance("vault", "1", INBOUND);
         instance.getPortsBuilder(0).setProtocol("https");
@@ -131,11 +132,16 @@ class SidecarIT {
     }
 
     private static Socket connect(@Nullable X509Bundle certificate) throws Exception {
+        return connect(certificate, INBOUND);
+    }
+
+    private static Socket connect(@Nullable X509Bundle certificate, int port)
+            throws IOException, GeneralSecurityException {
         return mesh.cluster()
                 .ca()
                 .context(certificate)
                 .getSocketFactory()
-                .createSocket(InetAddress.getLoopbackAddress(), INBOUND);
+                .createSocket(InetAddress.getLoopbackAddress(), port);
     }
 
     private static int get(Socket connection) throws IOException {
@@ -229,6 +235,87 @@ class SidecarIT {
                 MUTUAL + "authorization: {allow: [{from: [vault], paths: [/a]}]}");
         assertThat(mesh.store(0, "traffic apply vault -f vault.yaml --wait 2m"))
                 .contains("authorization.allow[0] of vault has methods or paths, so it allows no TCP connection");
+    }
+
+    private static int greeting(@Nullable X509Bundle certificate, int port) {
+        try (Socket connection = connect(certificate, port)) {
+            return Greeter.read(connection);
+        } catch (IOException | GeneralSecurityException e) {
+            return 0;
+        }
+    }
+
+    @Test
+    void aDeniedOrRevokedCallerReachesNothingOfAServerThatSpeaksFirst() throws Exception {
+        int port = Ports.free();
+        X509Bundle allowed = mesh.cluster().user("teller");
+        X509Bundle denied = mesh.cluster().user("vault");
+        try (Greeter greeter = new Greeter();
+                SecuredMesh own = new SecuredMesh("sidecars-feed")) {
+            String flags = "--service feed --app tcp://%d --inbound 127.0.0.1:%d --listen 127.0.0.1:%d"
+                    .formatted(greeter.port(), port, Ports.free());
+            EnvoyProcess feed = own.envoy(own.bootstrap("feed", flags), "--drain-time-s", "1");
+            feed.await("a warning", () -> warnings("feed").toString().contains("feed has no traffic policy"));
+            for (String mode : List.of("permissive", "mutual")) {
+                own.publish(
+                        "store.traffic",
+                        "feed",
+                        "tls: {mode: %s}\nauthorization: {allow: [{from: [teller, 'spiffe://a/*']}]}".formatted(mode));
+                feed.await("an allowed caller", () -> greeting(allowed, port) > 0);
+                int before = greeting(allowed, port);
+                try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    assertThat(List.of(greeting(denied, port), greeting(null, port)))
+                            .containsOnly(0);
+                    plain.shutdownOutput();
+                    assertThat(Greeter.read(plain)).isZero();
+                }
+                assertThat(greeting(allowed, port))
+                        .as("connections of the application")
+                        .isEqualTo(before + 1);
+                own.publish("store.traffic", "feed", MUTUAL + "authorization: {mode: enforce}");
+                feed.await("a policy that allows nobody", () -> greeting(allowed, port) == 0);
+            }
+            own.publish("store.traffic", "feed", MUTUAL);
+            feed.await("a policy without rules", () -> greeting(denied, port) > 0);
+            revokeACaller(feed, port);
+            assertThat(greeting(allowed, port)).isPositive();
+            feed.assertNothingRejected();
+        }
+    }
+
+    private static void revokeACaller(EnvoyProcess feed, int port) throws Exception {
+        X509Bundle leaked = mesh.cluster().ca().issue(mesh.directory(), "leaked", "teller");
+        assertThat(isServed(leaked)).isTrue();
+        try (Socket open = connect(leaked, port)) {
+            assertThat(Greeter.read(open)).isPositive();
+            mesh.cluster().ca().revoke(mesh.cluster().revocations(), leaked);
+            assertThat(Greeter.read(open)).as("the open connection ends").isZero();
+        }
+        feed.await("refused handshakes", () -> greeting(leaked, port) == 0 && !isServed(leaked));
+        vault.await(
+                "a call with another certificate", () -> isServed(mesh.cluster().user("teller")));
+    }
+
+    private static boolean isServed(X509Bundle certificate) {
+        try (Socket connection = connect(certificate, INBOUND)) {
+            return get(connection) == 200;
+        } catch (IOException | GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    @Test
+    void removingProtectionAsksAtATerminalAndWarnsInAScript() {
+        mesh.publish("store.traffic", "safe", MUTUAL);
+
+        assertThat(mesh.shell(1, "echo n | env -u CI script -qec 'bin/store traffic delete safe' /dev/null"))
+                .contains("tls is removed", "Continue?", "not made");
+        assertThat(mesh.store(0, "config gray start store.traffic/safe 'timeout: 200ms' --percent 100"))
+                .contains("store.traffic/safe: tls is removed");
+        assertThat(mesh.shell(
+                        0,
+                        "echo y | env -u CI script -qec 'bin/store config gray promote store.traffic/safe' /dev/null"))
+                .contains("Continue?", "promoted");
     }
 
     @Test

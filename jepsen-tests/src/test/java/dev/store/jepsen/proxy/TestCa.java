@@ -8,10 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import javax.net.ssl.SSLContext;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNamesBuilder;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /** A CA that writes certificates in the layout of {@code store cert}, without the cost of starting that command. */
@@ -54,6 +61,27 @@ public final class TestCa {
             return issued;
         } catch (Exception e) {
             throw new HarnessException("cannot issue the certificate " + name, e);
+        }
+    }
+
+    /** Writes a revocation list with these certificates, as DER. */
+    void revoke(Path file, X509Bundle... certificates) {
+        Date issued = Date.from(Instant.now().minus(Duration.ofHours(1)));
+        X509v2CRLBuilder list = new X509v2CRLBuilder(
+                        X500Name.getInstance(
+                                ca.getCertificate().getSubjectX500Principal().getEncoded()),
+                        issued)
+                .setNextUpdate(Date.from(Instant.now().plus(Duration.ofDays(30))));
+        for (X509Bundle certificate : certificates) {
+            list.addCRLEntry(certificate.getCertificate().getSerialNumber(), issued, 0);
+        }
+        try {
+            byte[] encoded = list.build(new JcaContentSignerBuilder("SHA256withECDSA")
+                            .build(ca.getKeyPair().getPrivate()))
+                    .getEncoded();
+            Files.move(Files.write(Path.of(file + ".new"), encoded), file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException | OperatorCreationException e) {
+            throw new HarnessException("cannot write " + file, e);
         }
     }
 
