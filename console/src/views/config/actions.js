@@ -39,7 +39,8 @@ export async function rollBack(target, version) {
                     expected_version: head.newest,
                     ...attribution(values),
                 };
-                const [outcome] = (await guardProtection((guard) => call("config/rollback", { ...guard, ...request }))).outcomes;
+                const [outcome] = (await guardProtection((guard) => call("config/rollback", { ...guard, ...request })))
+                    .outcomes;
                 toast(
                     outcome.changed
                         ? `Published version ${version} again as version ${outcome.version}.`
@@ -77,7 +78,9 @@ export async function deleteEntry(target, version) {
                 ${reasonFields()}`,
         submit: async (values) => {
             const deletions = [{ key: target.key, expected_version: version }];
-            await guardProtection((guard) => call("config/delete", { ...guard, namespace: target.namespace, deletions, ...attribution(values) }));
+            await guardProtection((guard) =>
+                call("config/delete", { ...guard, namespace: target.namespace, deletions, ...attribution(values) }),
+            );
             toast(`Deleted ${pathOf(target.key)}.`);
             return true;
         },
@@ -114,11 +117,14 @@ export async function endCanary(target, canary, promote) {
                 ${promote && failed ? notice("warning", `${count(failed, "subscriber")} could not apply this version.`) : nothing}
                 ${contentDiff("Changes", before, after, newest === "0")} ${reasonFields()}`,
         submit: async (values) => {
-            await guardProtection((guard) => call(promote ? "config/promote-gray" : "config/abort-gray", { ...guard,
-                ...target,
-                expected_version: version,
-                ...attribution(values),
-            }));
+            await guardProtection((guard) =>
+                call(promote ? "config/promote-gray" : "config/abort-gray", {
+                    ...guard,
+                    ...target,
+                    expected_version: version,
+                    ...attribution(values),
+                }),
+            );
             toast(promote ? `Promoted version ${version}.` : "Aborted the canary release.");
             return true;
         },
@@ -136,12 +142,15 @@ export function changeRule(target, canary) {
         confirm: "Change rule",
         body: () => html`${ruleFields(canary.rule)} ${reasonFields()}`,
         submit: async (values) => {
-            await guardProtection((guard) => call("config/start-gray", { ...guard,
-                ...target,
-                rule: ruleOf(values),
-                expected_gray_version: canary.version,
-                ...attribution(values),
-            }));
+            await guardProtection((guard) =>
+                call("config/start-gray", {
+                    ...guard,
+                    ...target,
+                    rule: ruleOf(values),
+                    expected_gray_version: canary.version,
+                    ...attribution(values),
+                }),
+            );
             toast("Changed the rule.");
             return true;
         },

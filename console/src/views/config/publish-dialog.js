@@ -127,16 +127,21 @@ class Review {
         try {
             if (base.canary || this.#startCanary) {
                 const rule = base.canary ? undefined : ruleOf(values);
-                const { version } = await guardProtection((guard) => call("config/start-gray", { ...guard,
-                    ...request,
-                    draft,
-                    rule,
-                    expected_gray_version: base.canary ? base.version : "0",
-                }));
+                const { version } = await guardProtection((guard) =>
+                    call("config/start-gray", {
+                        ...guard,
+                        ...request,
+                        draft,
+                        rule,
+                        expected_gray_version: base.canary ? base.version : "0",
+                    }),
+                );
                 toast(`Version ${version} is now the canary version.`);
                 return { version, canary: true };
             }
-            const [{ version, changed }] = (await guardProtection((guard) => call("config/publish", { ...guard, ...request, drafts: [draft] }))).outcomes;
+            const [{ version, changed }] = (
+                await guardProtection((guard) => call("config/publish", { ...guard, ...request, drafts: [draft] }))
+            ).outcomes;
             toast(changed ? `Published version ${version}.` : `Version ${version} already has this content.`);
             return { version, canary: false };
         } catch (failure) {
