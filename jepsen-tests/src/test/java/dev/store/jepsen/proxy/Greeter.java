@@ -42,8 +42,10 @@ final class Greeter implements AutoCloseable {
     static int read(Socket connection) {
         try {
             connection.setSoTimeout(60_000);
-            return Integer.parseInt(
-                    Objects.requireNonNullElse(RawHttp.reader(connection).readLine(), "0"));
+            String greeting = RawHttp.reader(connection).readLine();
+            // Closing a TLS socket waits this long for the peer to close its side too.
+            connection.setSoTimeout(1);
+            return greeting == null ? 0 : Integer.parseInt(greeting);
         } catch (SocketTimeoutException e) {
             throw new AssertionError("the connection is still open", e);
         } catch (IOException e) {
