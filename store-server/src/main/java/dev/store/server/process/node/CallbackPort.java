@@ -13,7 +13,9 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens on the client port while a damaged member waits for a healthy majority. Members that enforce access control without TLS
+ * Listens on the client port while a damaged member waits for a healthy majority. Members that enforce access control without requiring TLS
  * respond to it only after they have called it back. All other calls fail as they do on any member that is not ready.
  */
 final class CallbackPort {
@@ -33,8 +35,12 @@ final class CallbackPort {
         if (tls != null && !tls.acceptsPlaintext()) {
             return () -> {};
         }
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
-                .directExecutor()
+        NettyServerBuilder port = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()));
+        if (tls != null && tls.dialsWithTls()) {
+            port.sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()))
+                    .build());
+        }
+        Server server = port.directExecutor()
                 .addService(new PeerCallbackService(members.guard()))
                 .fallbackHandlerRegistry(new NotReady())
                 .build()
