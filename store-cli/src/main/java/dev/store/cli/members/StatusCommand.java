@@ -125,6 +125,15 @@ public final class StatusCommand extends CallCommand {
         Listing<Report> members = listing("members", COLUMNS);
         members.add(reports);
         members.print("no members");
+        if (context.terminal().out() && !json()) {
+            // A terminal's width cuts the notes in the table short.
+            for (String problem : reports.stream()
+                    .flatMap(report -> report.statusOrDefault().getProblemsList().stream())
+                    .distinct()
+                    .toList()) {
+                context.println("note: " + problem.replaceAll("\\p{Cc}", "?"));
+            }
+        }
         return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
