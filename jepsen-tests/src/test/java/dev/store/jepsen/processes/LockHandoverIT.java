@@ -56,4 +56,10 @@ class LockHandoverIT {
         assertThat(handOver("handover-cut", "lock job --grace 1m", relay, "kill $RELAY_PID"))
                 .contains("the command was terminated", "first: 5", "alone");
     }
+
+    @Test
+    void theJobOfAKilledHolderEndsWithIt() {
+        assertThat(handOver("handover-kill", "lock job", "", "kill -KILL $first"))
+                .contains("first: 137", "alone");
+    }
 }

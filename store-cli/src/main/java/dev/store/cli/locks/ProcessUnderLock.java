@@ -4,6 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.locks.HeldLock;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
+import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
 import dev.store.cli.process.UserLocale;
 import java.io.IOException;
@@ -70,7 +71,13 @@ final class ProcessUnderLock {
             if (lost.isDone()) {
                 throw lost.join();
             }
-            return stopRequested ? ExitCode.FAILED : supervise(new ProcessTree(builder));
+            if (stopRequested) {
+                return ExitCode.FAILED;
+            }
+            ProcessTree job = new ProcessTree(builder);
+            try (OrphanKiller killer = new OrphanKiller(job)) {
+                return supervise(job);
+            }
         } finally {
             if (!lost.isDone()) {
                 HoldingCommand.release(lock);

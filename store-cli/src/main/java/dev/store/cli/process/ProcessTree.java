@@ -42,6 +42,10 @@ public final class ProcessTree {
         known.add(root.toHandle());
     }
 
+    String marker() {
+        return marker;
+    }
+
     public Process root() {
         return root;
     }
