@@ -30,10 +30,8 @@ class HungDiskCommandsIT {
                     .distinct()
                     .map(Node::clientEndpoint)
                     .collect(Collectors.joining(","));
-            StoreCommand store = new StoreCommand(
-                    Distribution.find(),
-                    cluster.directory(),
-                    Map.of("STORE_ENDPOINTS", endpoints, "STORE_TIMEOUT", "2m"));
+            StoreCommand store =
+                    new StoreCommand(Distribution.find(), cluster.directory(), Map.of("STORE_ENDPOINTS", endpoints));
             succeed(store, "put", "greeting", "before");
             File events = store.newOutput();
             Process watch = store.start(events, "watch", "greeting", "--rev", "1");
