@@ -1,8 +1,13 @@
 package dev.store.jepsen.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.client.StoreClient;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.Range;
+import dev.store.api.v1.RangeRequest;
 import dev.store.jepsen.cluster.Await;
 import dev.store.jepsen.cluster.Cluster;
 import dev.store.jepsen.cluster.ClusterSpec;
@@ -88,10 +93,15 @@ class SickMemberIT {
     }
 
     @Test
-    void followerWhoseLastAcknowledgementWasLostCanTakeOverAnIdleCluster() {
+    void stalledFollowerSendsAWaitingReaderAwayAndCanLaterTakeOverAnIdleCluster() {
         Node hung = cluster.followers().get(0);
         hung.shim().hangSyncs();
         client.kv().put("key", "value").join();
+        // This read arrives before the member has noticed its stall, and must not wait for its deadline.
+        RangeRequest read = RangeRequest.newBuilder()
+                .setRange(Range.newBuilder().setKeys(KeySelector.newBuilder().setKey(ByteString.copyFromUtf8("key"))))
+                .build();
+        assertThatThrownBy(() -> hung.client().kv(Await.TIMEOUT).range(read)).hasMessageContaining("disk is stalled");
         // The leader replaces its connections after 5 s.
         Await.until(
                 Await.TIMEOUT,

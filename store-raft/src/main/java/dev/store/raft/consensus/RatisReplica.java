@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link Replica} on Apache Ratis. */
@@ -137,7 +136,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
-        return unlessRefused(true, () -> {
+        return core.progress().admit(true, () -> {
             CompletableFuture<Void> checked = check.apply(command);
             return checked == null
                     ? proposeAdmitted(command, atMost)
@@ -145,14 +144,8 @@ public final class RatisReplica implements Replica {
         });
     }
 
-    /** Fails at once if a request would only time out here, so that the client has time to try another member. */
-    private <T> CompletableFuture<T> unlessRefused(boolean needsDisk, Supplier<CompletableFuture<T>> request) {
-        StoreException refusal = core.progress().refusal(needsDisk);
-        return refusal == null ? request.get() : CompletableFuture.failedFuture(refusal);
-    }
-
     private <T> CompletableFuture<T> callLeader(Duration wait, Function<MemberCalls, CompletableFuture<T>> call) {
-        return unlessRefused(false, () -> core.leader().call(wait, call));
+        return core.progress().admit(false, () -> core.leader().call(wait, call));
     }
 
     private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {
@@ -191,7 +184,7 @@ public final class RatisReplica implements Replica {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Void> fresh = options.getConsistency() == ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
                 ? CompletableFuture.completedFuture(null)
-                : unlessRefused(true, () -> core.linearizableReads().await(timeout));
+                : core.progress().admit(true, () -> core.linearizableReads().await(timeout));
         return options.getAtLeastRevision() == 0
                 ? fresh
                 : fresh.thenCompose(done -> core.applied().awaitRevision(options.getAtLeastRevision(), left(deadline)));
@@ -207,7 +200,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        return unlessRefused(false, () -> keepAlives.keepAlive(namespace, leaseIds));
+        return core.progress().admit(false, () -> keepAlives.keepAlive(namespace, leaseIds));
     }
 
     @Override

@@ -150,7 +150,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.local = newLocalMember(voters);
         this.leader = new LeaderRouter(raft::division, leadership, local, raft.endpoints(), timer);
         this.linearizableReads = new LinearizableReads(
-                () -> leader.callOnce(member -> member.readIndex(voters.ownTerm())),
+                () -> progress.admit(true, () -> leader.callOnce(member -> member.readIndex(voters.ownTerm()))),
                 applied,
                 timer,
                 LinearizableReads.OVERTAKEN_AFTER);

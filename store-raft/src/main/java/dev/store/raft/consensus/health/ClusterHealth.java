@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  */
 record ClusterHealth(HealthReport own, List<HealthReport> others, Quorum quorum) {
 
-    /** A disk operation that takes this long is stalled. */
-    static final long STALLED_MS = 2_000;
+    /** A disk operation that takes this long is stalled. The failover then fits into a client's default timeout. */
+    static final long STALLED_MS = 1_500;
 
     /** A member that has not applied what another had applied this many checks ago is left behind. */
     static final int LEFT_BEHIND_CHECKS = 6;

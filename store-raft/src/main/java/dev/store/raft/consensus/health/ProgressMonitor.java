@@ -21,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -137,6 +138,10 @@ public final class ProgressMonitor {
             }
         });
         diagnosis = next;
+        StoreException refusal = next.refusal(true);
+        if (refusal != null && next.bypassed()) {
+            member.applied().failAll(refusal);
+        }
     }
 
     private HealthReport report() {
@@ -198,12 +203,13 @@ public final class ProgressMonitor {
     }
 
     /**
-     * The error for a request that would only time out here, and that another member can serve; otherwise null.
+     * Starts a request, unless it would only time out here. It then fails at once, so that the client has time to try another member.
      *
      * @param needsDisk whether the request waits for this member to apply entries
      */
-    public @Nullable StoreException refusal(boolean needsDisk) {
-        return diagnosis.refusal(needsDisk);
+    public <T> CompletableFuture<T> admit(boolean needsDisk, Supplier<CompletableFuture<T>> request) {
+        StoreException refusal = diagnosis.refusal(needsDisk);
+        return refusal == null ? request.get() : CompletableFuture.failedFuture(refusal);
     }
 
     /**

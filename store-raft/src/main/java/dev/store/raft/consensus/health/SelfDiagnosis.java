@@ -82,7 +82,7 @@ record SelfDiagnosis(Map<Fault, String> faults, boolean unready, boolean leftBeh
         if (own.getPendingSyncMs() >= ClusterHealth.STALLED_MS) {
             faults.put(
                     Fault.DISK_STALLED,
-                    "disk: a sync has not completed for " + own.getPendingSyncMs() / 1_000
+                    "disk: a sync has not completed for " + Math.round(own.getPendingSyncMs() / 1e3)
                             + " s; check the disk and the kernel log");
         } else if (cluster.hasSlowDisk(own)) {
             faults.put(

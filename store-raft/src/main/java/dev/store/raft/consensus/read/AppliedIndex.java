@@ -173,12 +173,16 @@ public final class AppliedIndex {
 
     /** Fails all waiters, because no more entries will be applied. */
     public void close() {
+        failAll(new StoreException(ErrorCode.NOT_READY, "this member is stopping"));
+    }
+
+    /** Fails the callers that are waiting now. */
+    public void failAll(StoreException error) {
         List<Waiter> left = new ArrayList<>();
         synchronized (lock) {
             drain(byIndex, Long.MAX_VALUE, left);
             drain(byRevision, Long.MAX_VALUE, left);
         }
-        StoreException error = new StoreException(ErrorCode.NOT_READY, "this member is stopping");
         replies.execute(() -> left.forEach(waiter -> waiter.future().completeExceptionally(error)));
     }
 
