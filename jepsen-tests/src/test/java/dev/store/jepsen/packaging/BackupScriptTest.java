@@ -39,7 +39,7 @@ class BackupScriptTest {
     }
 
     private static String stub(String saved) {
-        return "if [ $2 = save ]; then echo " + saved + " >\"$3\"; else ! grep -q damaged \"$3\"; fi\n";
+        return "if [ $2 = save ]; then echo " + saved + " >\"$3\"; else grep -v damaged \"$3\"; fi\n";
     }
 
     @Test
@@ -64,6 +64,19 @@ class BackupScriptTest {
         Script.write(root.resolve("store"), stub("damaged"));
         assertThat(backUp("1").exitCode()).isEqualTo(1);
         assertThat(backups().toFile().list()).containsExactlyInAnyOrder(OLDEST, OLDER, OLD, OTHER);
+    }
+
+    @Test
+    void backupsOfAClusterThatWasFoundedAgainReplaceNothing() throws Exception {
+        Files.writeString(backups().resolve(OLDER), "verified a: revision 544, 1 KiB");
+        Files.writeString(backups().resolve(OLD), "verified b: revision 10, 1 KiB");
+        Script.write(root.resolve("store"), stub("verified c: revision 900, 1 KiB"));
+
+        Result result = backUp("1");
+
+        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.output()).contains(OLDER + " has a higher revision");
+        assertThat(backups().toFile().list()).hasSize(5);
     }
 
     private Result backUp(String keep) throws Exception {

@@ -41,11 +41,10 @@ class DamageIT {
                     .contains("running member");
 
             flip(first.data().resolve("db"), ".*sst");
-            // The scrub may be first, and the repaired member may then serve this call.
-            if (store.shell("bin/store snapshot save next" + at(first)).exitCode() == 0) {
-                run(store, 0, "snapshot verify next");
-            }
+            run(store, 0, "snapshot save next" + at(first) + "," + second.clientEndpoint());
+            run(store, 0, "snapshot verify next");
             awaitRepair(first);
+            assertThat(run(store, 0, "status" + at(first))).contains("was repaired after damage");
 
             String revision = run(store, 0, "put last write" + at(second)).strip();
             run(store, 0, "get last" + at(second));

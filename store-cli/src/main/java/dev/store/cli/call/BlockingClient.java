@@ -24,6 +24,7 @@ public final class BlockingClient implements AutoCloseable {
     private final Credentials credentials;
     private final long timeoutMillis;
     private int current;
+    private int skipped;
     private @Nullable TlsDialer tls;
     private @Nullable Http2Connection connection;
 
@@ -42,6 +43,13 @@ public final class BlockingClient implements AutoCloseable {
     /** Returns the member that responded last. */
     public Endpoint endpoint() {
         return endpoints.get(current);
+    }
+
+    /** Moves on to the next member of the list, and returns false once all have been skipped. */
+    public boolean skipMember() {
+        disconnect();
+        current = (current + 1) % endpoints.size();
+        return ++skipped < endpoints.size();
     }
 
     /** Makes a unary call. */

@@ -1,5 +1,6 @@
 package dev.store.cli.snapshots;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
@@ -138,14 +139,7 @@ final class SnapshotSave extends CallCommand {
     }
 
     private void save(BlockingClient client, SnapshotDownload download, boolean onlyCurrent) throws IOException {
-        client.stream(
-                Methods.snapshot(),
-                SnapshotRequest.newBuilder()
-                        .setOnlyCurrent(onlyCurrent)
-                        .setHeartbeats(true)
-                        .build(),
-                IDLE_TIMEOUT_MILLIS,
-                (SnapshotChunk chunk) -> download.add(chunk));
+        receive(client, download, onlyCurrent);
         download.complete();
         String summary = summary(client, download);
         if (SnapshotTarget.isStream(file)) {
@@ -157,6 +151,26 @@ final class SnapshotSave extends CallCommand {
             context.err()
                     .println("The cluster has no quorum: this is the local state of " + client.endpoint()
                             + ". The latest writes may be missing.");
+        }
+    }
+
+    /** Asks the next member if one cannot write a snapshot, for example because its files are damaged. */
+    private void receive(BlockingClient client, SnapshotDownload download, boolean onlyCurrent) throws IOException {
+        try {
+            client.stream(
+                    Methods.snapshot(),
+                    SnapshotRequest.newBuilder()
+                            .setOnlyCurrent(onlyCurrent)
+                            .setHeartbeats(true)
+                            .build(),
+                    IDLE_TIMEOUT_MILLIS,
+                    (SnapshotChunk chunk) -> download.add(chunk));
+        } catch (StoreException e) {
+            if (e.code() != ErrorCode.INTERNAL || download.bytes() > 0 || !client.skipMember()) {
+                throw e;
+            }
+            context.err().println("warning: " + e.getMessage() + "; trying " + client.endpoint());
+            receive(client, download, onlyCurrent);
         }
     }
 

@@ -40,6 +40,9 @@ final class DamageMonitor implements AutoCloseable {
     /** The damage that this member is being repaired from; null once it is a member again. */
     private volatile @Nullable String repairing;
 
+    /** Whether the files of a repair are still on the disk. Status requests must not wait for the disk to tell. */
+    private volatile boolean hasOldFiles;
+
     private boolean advised;
 
     DamageMonitor(ReplicaCore core, DamageHandler damage) throws IOException {
@@ -81,6 +84,8 @@ final class DamageMonitor implements AutoCloseable {
         if (repaired != null) {
             explained.addProblems("repairing itself from the other members; its damaged files are in "
                     + files.directory() + ": " + repaired);
+        } else if (hasOldFiles) {
+            explained.addProblems("was repaired after damage; check the disk, and then delete " + files.directory());
         }
         String refusal = core.snapshots().checks().refusal();
         if (refusal != null && !core.status().info().ready()) {
@@ -91,6 +96,7 @@ final class DamageMonitor implements AutoCloseable {
 
     private void check() {
         try {
+            hasOldFiles = Files.exists(files.directory());
             if (repairing != null && OwnMembership.isAdmitted(core.raft().division())) {
                 repairing = null;
                 LOG.info("member {} was repaired", core.options().self().name());
