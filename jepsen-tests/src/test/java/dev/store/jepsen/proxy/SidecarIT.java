@@ -305,6 +305,20 @@ class SidecarIT {
     }
 
     @Test
+    void anotherNameInTheCertificateOfAServiceNeedsItsConsentToo() {
+        mesh.cluster().ca().issue(mesh.cluster().certificates(), "books", "books", "*.books.test");
+        mesh.publish("store.traffic", "books", MUTUAL);
+        mesh.shell(0, """
+                bin/store role add bloggers && bin/store role grant bloggers read,write --kind configuration store.traffic/blog &&
+                bin/store token create blogger --role bloggers >blogger.token""");
+
+        // The member reads the new certificate within seconds.
+        vault.await("a refusal", () -> mesh.shell(0, """
+                STORE_TOKEN=$(<blogger.token) bin/store config publish store.traffic/blog --dry-run -t yaml \\
+                  'tls: {mode: mutual, names: [eu.books.test]}' || true""").contains("sending traffic to books"));
+    }
+
+    @Test
     void removingProtectionAsksAtATerminalAndWarnsInAScript() {
         mesh.publish("store.traffic", "safe", MUTUAL);
 

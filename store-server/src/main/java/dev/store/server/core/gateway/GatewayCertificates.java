@@ -31,6 +31,7 @@ public final class GatewayCertificates {
     private static final int MIN_RSA_BITS = 2_048;
     private static final Set<Integer> EC_BITS = Set.of(256, 384, 521);
     private static final int DNS_NAME = 2;
+    private static final int URI = 6;
     private static final int IP_ADDRESS = 7;
 
     private volatile @Nullable ProxyCertificates files;
@@ -85,13 +86,26 @@ public final class GatewayCertificates {
         }
         List<String> names = names(certificate);
         return host.getNamesList().stream()
-                .filter(wanted -> !wanted.equals(HostPatterns.ANY)
-                        && !names.contains(wanted)
-                        && !names.contains(wanted.replaceFirst("^[^.]+", "*")))
+                .filter(wanted -> !wanted.equals(HostPatterns.ANY) && !isValidFor(names, wanted))
                 .map(wanted -> name + " is not valid for " + wanted
                         + " (expected: a certificate with that subject alternative name)")
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** All names of the proxies' own certificates that are valid for a name. */
+    public List<String> aliases(String name) {
+        return Stream.ofNullable(files)
+                .flatMap(ProxyCertificates::identities)
+                .map(GatewayCertificates::names)
+                .filter(names -> isValidFor(names, name.toLowerCase(Locale.ROOT)))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
+    private static boolean isValidFor(List<String> names, String wanted) {
+        return names.contains(wanted) || names.contains(wanted.replaceFirst("^[^.]+", "*"));
     }
 
     private static boolean isSupported(PublicKey key) {
@@ -105,7 +119,7 @@ public final class GatewayCertificates {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
-                    .filter(name -> name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS))
+                    .filter(name -> Set.<Object>of(DNS_NAME, URI, IP_ADDRESS).contains(name.get(0)))
                     .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
                     .toList();
         } catch (CertificateParsingException e) {

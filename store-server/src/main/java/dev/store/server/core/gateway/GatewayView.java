@@ -18,6 +18,7 @@ import dev.store.server.core.canary.CanaryRule;
 import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ViewMemory;
+import dev.store.server.core.traffic.TrafficPolicies;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -31,7 +32,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,21 +78,25 @@ public final class GatewayView implements RecordView {
         return stored == null ? null : stored.versionFor(proxy);
     }
 
-    /** The headers that carry claims in the gateways of a namespace, and in other gateways that have routes into it. */
-    public Set<String> claimHeaders(String namespace) {
+    /**
+     * The headers that carry claims in the gateways that send requests to some services.
+     *
+     * @param isTarget tests the services of the namespace that a gateway's routes name
+     */
+    public Set<String> claimHeaders(String namespace, Predicate<String> isTarget) {
         Set<String> headers = new HashSet<>();
         published.forEach((own, gateways) -> gateways.values().stream()
                 .flatMap(StoredGateway::specs)
-                .filter(spec -> own.equals(namespace) || hasTargetsIn(spec, namespace))
+                .filter(spec -> !EffectiveRoute.claimHeaders(spec).isEmpty()
+                        && targets(spec, own, namespace).anyMatch(isTarget))
                 .forEach(spec -> headers.addAll(EffectiveRoute.claimHeaders(spec))));
         return headers;
     }
 
-    private static boolean hasTargetsIn(GatewaySpec spec, String namespace) {
-        return spec.getHostsList().stream()
-                .flatMap(host -> host.getRoutesList().stream())
-                .anyMatch(route ->
-                        route.getTargetsCount() > 0 && route.getNamespace().equals(namespace));
+    private static Stream<String> targets(GatewaySpec spec, String own, String namespace) {
+        return EffectiveRoute.of(spec).stream()
+                .filter(route -> route.namespace(own).equals(namespace))
+                .flatMap(route -> TrafficPolicies.targets(EffectiveRoute.asTrafficRoute(route.route())));
     }
 
     /** Adds a listener, which gets each namespace whose gateways have changed. It runs on the feed thread. */

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,6 +136,13 @@ public final class ProxyCertificates implements AutoCloseable {
     /** A certificate in the subdirectory of a user; null if there is none. */
     public @Nullable Pair ofGateway(String user, String name) {
         return state.pairs.get(user + "/" + name);
+    }
+
+    /** The certificates with which proxies authenticate to each other. */
+    public Stream<X509Certificate> identities() {
+        return state.pairs.entrySet().stream()
+                .filter(pair -> !pair.getKey().contains("/"))
+                .map(pair -> pair.getValue().leaf());
     }
 
     /** The CA bundle, as PEM; empty if there is no such file. */

@@ -51,6 +51,11 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
                         list.getRevokedCertificates() != null && cas.stream().anyMatch(ca -> isFrom(list, ca)))) {
             return NONE;
         }
+        chains.stream()
+                .map(chain -> chain.get(0))
+                .filter(leaf -> lists.stream().anyMatch(list -> list.isRevoked(leaf)))
+                .forEach(leaf -> problems.accept("tls.proxy-certificates: the certificate of "
+                        + TlsCredentials.subject(leaf) + " is revoked; replace or delete its files"));
         boolean leavesOnly = false;
         for (X509Certificate ca : cas) {
             boolean maySign = ca.getKeyUsage() == null || ca.getKeyUsage()[CRL_SIGN];

@@ -1,8 +1,11 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.v1.TrafficPolicy;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Checks the ways in which a policy reaches another service without naming it as a target. A team can register any address as its
@@ -22,9 +25,12 @@ final class IndirectTargets {
         this.policy = policy;
     }
 
-    void check() {
-        for (int i = 0; i < policy.getTls().getNamesCount(); i++) {
-            certificateName("tls.names[" + i + "]", policy.getTls().getNames(i));
+    /** @param aliases all names of the sidecars' certificates that are valid for a name */
+    void check(Function<String, List<String>> aliases) {
+        for (String name : certificateNames(policy)) {
+            certificateName(
+                    name,
+                    Stream.concat(Stream.of(name), aliases.apply(name).stream()).toList());
         }
         for (int i = 0; i < policy.getRoutesCount(); i++) {
             host(
@@ -36,25 +42,33 @@ final class IndirectTargets {
         }
     }
 
-    /** A name that the policy already has is compared only with service names, so that another policy cannot lock its owner out. */
-    private void certificateName(String position, String name) {
+    /**
+     * A certificate's names are valid in all namespaces. So that no other policy can lock an owner out, a name that the policy already
+     * has is compared only with service names, and a service may use its own name within its namespace.
+     */
+    private void certificateName(String name, List<String> aliases) {
         boolean isNew = !isCertifiedAs(policies.stable(namespace, policy.getService()), name);
         forEachOther((space, other) -> {
-            boolean isItsName = space.equals(namespace) && other.getService().equalsIgnoreCase(name);
-            if (isItsName
-                    || (isNew
-                            && !name.equals(policy.getService())
-                            && !other.getService().equals(policy.getService())
-                            && isCertifiedAs(other, name))) {
-                consent.check(position, space, other.getService());
+            boolean isNeighbor = space.equals(namespace);
+            if (isNeighbor && name.equals(policy.getService())) {
+                return;
+            }
+            if (aliases.stream()
+                    .anyMatch(alias -> (isNeighbor && other.getService().equalsIgnoreCase(alias))
+                            || (isNew && isCertifiedAs(other, alias)))) {
+                consent.check("tls.names (" + name + " also identifies another service)", space, other.getService());
             }
         });
     }
 
+    private static List<String> certificateNames(TrafficPolicy policy) {
+        return policy.hasTls() && policy.getTls().getNamesCount() == 0
+                ? List.of(policy.getService())
+                : policy.getTls().getNamesList();
+    }
+
     private static boolean isCertifiedAs(TrafficPolicy policy, String name) {
-        return policy.getTls().getNamesCount() == 0
-                ? policy.hasTls() && policy.getService().equalsIgnoreCase(name)
-                : policy.getTls().getNamesList().stream().anyMatch(name::equalsIgnoreCase);
+        return certificateNames(policy).stream().anyMatch(name::equalsIgnoreCase);
     }
 
     private void host(String position, String authority) {

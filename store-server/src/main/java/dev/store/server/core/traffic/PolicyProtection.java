@@ -26,6 +26,11 @@ public final class PolicyProtection {
         } else if (CallerRules.isEnforced(before) && !allowsAll(before) && allowsAll(after)) {
             lost.add("authorization allows every call of every caller that has a certificate");
         }
+        if (CallerRules.isEnforced(before) && CallerRules.isEnforced(after)) {
+            after.getHealthPathsList().stream()
+                    .filter(path -> !before.getHealthPathsList().contains(path))
+                    .forEach(path -> lost.add("authorization no longer covers the health path " + path));
+        }
         if (!isMutual(after)) {
             lost.addAll(lostTargetTls(
                     targets(before),

@@ -2,15 +2,20 @@ package dev.store.server.core.traffic;
 
 import dev.store.api.configuration.Draft;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.Publisher;
 import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.core.records.ServiceDirectory;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,18 +26,22 @@ public final class PolicyPublication implements ContentRule {
     private final PolicyParser parser;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
-    private final Function<String, Set<String>> claimHeaders;
+    private final BiFunction<String, Predicate<String>, Set<String>> claimHeaders;
+    private final Function<String, List<String>> aliases;
 
     /**
      * Creates the rule from the views that it consults.
      *
-     * @param claimHeaders the headers in which gateways pass claims to the services of a namespace
+     * @param claimHeaders the headers in which gateways pass claims to the matching services of a namespace
+     * @param aliases all names of the sidecars' certificates that are valid for a name
      */
     public PolicyPublication(
             PolicyParser parser,
             TrafficPolicies policies,
             ServiceDirectory services,
-            Function<String, Set<String>> claimHeaders) {
+            BiFunction<String, Predicate<String>, Set<String>> claimHeaders,
+            Function<String, List<String>> aliases) {
+        this.aliases = aliases;
         this.claimHeaders = claimHeaders;
         this.parser = parser;
         this.policies = policies;
@@ -59,13 +68,13 @@ public final class PolicyPublication implements ContentRule {
     public void authorize(String namespace, Draft draft, Publisher publisher) {
         TrafficPolicy policy = read(draft);
         TargetConsent consent = TargetConsent.ofPolicy(policies, publisher, namespace, draft.name());
-        IdentityHeaders identity = new IdentityHeaders(claimHeaders.apply(namespace));
+        IdentityHeaders identity = identityHeaders(namespace, draft.name(), policy);
         PolicyDocument document = new PolicyDocument("traffic policy of " + draft.name());
         for (int i = 0; i < policy.getRoutesCount(); i++) {
             consent.checkRoute("routes[" + i + "]", namespace, policy.getRoutes(i));
             identity.refuseChanges("routes[" + i + "]", policy.getRoutes(i).getRequestHeaders(), document);
         }
-        new IndirectTargets(policies, consent, namespace, policy).check();
+        new IndirectTargets(policies, consent, namespace, policy).check(aliases);
         document.read(parser.tree(draft.name(), draft.type(), draft.content()), TrafficPolicy.newBuilder());
         // A policy's routes lift no protection, so a section whose lines are all commented out is harmless.
         document.refuseEmptyConditions(/* sections= */ false);
@@ -79,6 +88,20 @@ public final class PolicyPublication implements ContentRule {
                 policies.canary(namespace, name),
                 draft == null ? TrafficPolicy.getDefaultInstance() : read(draft),
                 PolicyProtection::lost);
+    }
+
+    /** Only gateways that reach the same services count. Otherwise any team could reserve a header that another one uses. */
+    private IdentityHeaders identityHeaders(String namespace, String service, TrafficPolicy policy) {
+        if (policy.getRoutesList().stream().noneMatch(TrafficRoute::hasRequestHeaders)) {
+            return new IdentityHeaders(Set.of());
+        }
+        Set<String> receivers = new HashSet<>(Set.of(service));
+        policy.getRoutesList().stream()
+                .flatMap(TrafficPolicies::targets)
+                .distinct()
+                .forEach(target -> receivers.addAll(policies.reachableFrom(namespace, target)));
+        return new IdentityHeaders(claimHeaders.apply(
+                namespace, target -> !Collections.disjoint(receivers, policies.reachableFrom(namespace, target))));
     }
 
     private TrafficPolicy read(Draft draft) {

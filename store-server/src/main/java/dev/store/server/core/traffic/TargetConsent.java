@@ -76,8 +76,7 @@ public final class TargetConsent {
             for (TrafficPolicy policy :
                     List.of(policies.stable(namespace, service), policies.canary(namespace, service))) {
                 for (TrafficRoute route : policy.getRoutesList()) {
-                    route.getTargetsList().forEach(target -> check(through, namespace, target.getService()));
-                    check(through, namespace, route.getMirror().getService());
+                    TrafficPolicies.targets(route).forEach(target -> check(through, namespace, target));
                 }
                 ResolvedPolicy.leadsTo(policy).forEach(pending::add);
             }
@@ -118,7 +117,8 @@ public final class TargetConsent {
                 .getOrDefault(LABEL, "");
         List<String> sources = List.of(label.split("[, ]+", -1));
         boolean isNeighbor = target.namespace.equals(source.namespace);
-        if (sources.contains(nameFor(target)) || (isNeighbor && sources.contains("*"))) {
+        if (sources.contains(nameFor(target))
+                || (isNeighbor && (sources.contains("*") || sources.contains(sourceEntry())))) {
             return true;
         }
         // A gateway calls with its own identity, so a rule that names it is consent. A policy uses the identity of its
@@ -131,10 +131,14 @@ public final class TargetConsent {
 
     /** The source as a target's label lists it: {@code SERVICE} or {@code [NAMESPACE/]GROUP/NAME}. No part can contain a slash. */
     private String nameFor(Service target) {
-        String entry = (isGateway ? "store.gateway" : PolicyParser.GROUP) + "/" + source.name;
+        String entry = sourceEntry();
         if (!target.namespace.equals(source.namespace)) {
             return source.namespace + "/" + entry;
         }
         return isGateway ? entry : source.name;
+    }
+
+    private String sourceEntry() {
+        return (isGateway ? "store.gateway" : PolicyParser.GROUP) + "/" + source.name;
     }
 }

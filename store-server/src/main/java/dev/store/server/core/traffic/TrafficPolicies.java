@@ -1,11 +1,17 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.core.canary.CanaryCandidate;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +44,29 @@ public interface TrafficPolicies {
         return canary == null
                 ? TrafficPolicy.getDefaultInstance()
                 : canary.version().getPolicy();
+    }
+
+    /** The services that a route names as its targets or its mirror. */
+    static Stream<String> targets(TrafficRoute route) {
+        return Stream.concat(
+                        route.getTargetsList().stream().map(TrafficTarget::getService),
+                        Stream.of(route.getMirror().getService()))
+                .filter(service -> !service.isEmpty());
+    }
+
+    /** A service, and all services to which policies may pass its requests on. */
+    default Set<String> reachableFrom(String namespace, String service) {
+        Set<String> reached = new HashSet<>(Set.of(service));
+        Deque<String> pending = new ArrayDeque<>(reached);
+        while (!pending.isEmpty()) {
+            String next = pending.remove();
+            Stream.of(stable(namespace, next), canary(namespace, next))
+                    .flatMap(policy -> policy.getRoutesList().stream())
+                    .flatMap(TrafficPolicies::targets)
+                    .filter(reached::add)
+                    .forEach(pending::add);
+        }
+        return reached;
     }
 
     /** The policy version that applies to a caller; null if there is none. */

@@ -45,7 +45,8 @@ public final class BuiltInModules {
                 new MaintenanceModule(),
                 services,
                 new ConfigModule(List.of(
-                        new PolicyPublication(traffic, policies, services.known(), gateways::claimHeaders),
+                        new PolicyPublication(
+                                traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
                         new GatewayPublication(gateway, gateways, certificates, policies, services.known()))),
                 new TrafficModule(traffic, policies, services.known(), threads.watches()),
                 new GatewayModule(gateway, gateways, policies, services.known()),

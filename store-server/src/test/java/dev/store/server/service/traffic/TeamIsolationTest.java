@@ -26,11 +26,13 @@ import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Channel;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,12 +181,33 @@ class TeamIsolationTest extends OneNode {
                 false);
     }
 
+    private Team registrarOfLedger() {
+        Grant write = Grant.newBuilder()
+                .setNamespace(namespace)
+                .setKind(AccessKind.ACCESS_KIND_SERVICES)
+                .addActions(AccessAction.ACCESS_ACTION_WRITE)
+                .setNames(KeySelector.newBuilder().setKey(ByteString.copyFromUtf8("ledger")))
+                .build();
+        String id = namespace + "registrar";
+        return new Team(
+                Objects.requireNonNull(access).role(id, write).token(id, id).as(id), namespace, false);
+    }
+
     @BeforeEach
     void protectTheLedger() {
         owner = team("owner", namespace, LEDGER, BLOG, EDGE, "store.traffic/web");
         blog = team("blog", namespace, BLOG, EDGE);
         owner.publish(LEDGER, PROTECTED);
         blog.publish(BLOG, "timeout: 1s");
+    }
+
+    /** Certificate names are not confined to the test's namespace. */
+    @AfterEach
+    void releaseCertificateNames() {
+        for (String entry : List.of(LEDGER, BLOG)) {
+            owner.canary(entry, "timeout: 9s", 1);
+            owner.promote(entry);
+        }
     }
 
     private void consent(String sources) {
@@ -222,11 +245,17 @@ class TeamIsolationTest extends OneNode {
     void theCertificateOfAServiceIsProtectedInAllNamespaces() {
         Team tenant = team("tenant", "elsewhere", BLOG);
         assertNeedsConsent(() -> tenant.publish(BLOG, "tls: {mode: mutual, names: ['spiffe://bank/ledger']}"));
+
+        Team namesake = team("namesake", "elsewhere", LEDGER);
+        owner.publish(LEDGER, "tls: {mode: mutual}");
+        assertNeedsConsent(() -> namesake.publish(LEDGER, "tls: {mode: mutual}"));
+        assertThat(namesake.publish(LEDGER, "tls: {mode: mutual, names: [ledger.elsewhere]}"))
+                .isEmpty();
     }
 
     @Test
     void withoutTheConsentAStoredPolicyIsListedAndReachesNoFurtherClients() {
-        consent("blog");
+        consent(BLOG);
         blog.publish(BLOG, TO_LEDGER);
         blog.canary(BLOG, TO_LEDGER + "\ntimeout: 1s", 1);
         blog.awaitListed(0);
@@ -234,6 +263,8 @@ class TeamIsolationTest extends OneNode {
         consent("shop");
         assertThat(blog.awaitListed(2)).allMatch(line -> line.startsWith(BLOG) && line.contains("routes-from=blog"));
         team("stranger", namespace).awaitListed(0);
+        assertThat(registrarOfLedger().awaitListed(2))
+                .allMatch(line -> line.startsWith(BLOG) && line.endsWith("one of your services without consent"));
         assertNeedsConsent(() -> blog.promote(BLOG));
         assertNeedsConsent(() -> blog.canary(BLOG, null, 100));
         blog.abort(BLOG);
@@ -279,6 +310,20 @@ class TeamIsolationTest extends OneNode {
     }
 
     @Test
+    void aGatewayReservesItsClaimHeadersOnlyOnTheWayToItsServices() {
+        String web = "store.traffic/web";
+        String setting = "route: {requestHeaders: {set: {x-user: a}}%s}";
+        owner.publish(EDGE, GATEWAY);
+
+        assertThat(owner.publish(web, setting.formatted(""))).isEmpty();
+        assertThatThrownBy(() -> owner.publish(web, setting.formatted(", target: {service: ledger}")))
+                .hasMessageContaining("verified claim");
+        owner.publish(BLOG, "route: {target: {service: web}}");
+        assertThatThrownBy(() -> owner.publish(web, setting.formatted("") + "\ntimeout: 1s"))
+                .hasMessageContaining("verified claim");
+    }
+
+    @Test
     void emptyConditionsAreRefused() {
         for (String match : List.of(
                 "{pathPrefix: ''}",
@@ -319,6 +364,9 @@ class TeamIsolationTest extends OneNode {
         assertThat(owner.rollBack(LEDGER, 1)).isEmpty();
         assertWarns(removed, team -> team.rollBack(LEDGER, 2));
         owner.rollBack(LEDGER, 1);
+        assertWarns(
+                "health path /books",
+                team -> team.publish(LEDGER, PROTECTED.replace("{tls", "{healthPaths: [/books], tls")));
         assertWarns("every caller", team -> team.publish(LEDGER, PROTECTED.replace("pay", "'*'")));
         assertWarns("only observed", team -> team.publish(LEDGER, PROTECTED.replace("allow", "mode: observe, allow")));
         assertWarns("no longer mutual", team -> team.publish(LEDGER, PROTECTED.replace("mutual", "permissive")));

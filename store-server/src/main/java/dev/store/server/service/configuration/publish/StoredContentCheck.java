@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -45,7 +46,23 @@ public final class StoredContentCheck {
 
     private record Version(EntryName name, long number) {}
 
-    private record Refusal(EntryName name, String text) {}
+    /** @param lacking the permission on a target service that the publisher lacks; null if the reason is another */
+    private record Refusal(
+            EntryName name,
+            String subject,
+            String reason,
+            @Nullable RequiredPermission lacking) {
+
+        /** The target's owner learns which entry sends the traffic, but nothing else about it. */
+        Stream<String> shownTo(PermissionSet permissions) {
+            if (permissions.allows(ConfigPermissions.readPermission(name))) {
+                return Stream.of(subject + reason);
+            }
+            return lacking != null && permissions.allows(lacking)
+                    ? Stream.of(subject + "it sends traffic to one of your services without consent")
+                    : Stream.empty();
+        }
+    }
 
     private record Inputs(List<Version> versions, AccessTable access) {}
 
@@ -63,15 +80,14 @@ public final class StoredContentCheck {
         rules.forEach(rule -> this.rules.put(rule.group(), rule));
     }
 
-    /** One line for each such version that the caller may read. The future never fails. */
+    /** One line for each such version that the caller may read, or that leads to the caller's service. The future never fails. */
     public CompletableFuture<List<String>> problems(Caller caller) {
         PermissionSet permissions = context.authorizer().permissions(caller);
         return refusals()
                 .exceptionally(failure -> latest)
                 .completeOnTimeout(latest, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(all -> shortened(all.stream()
-                        .filter(refusal -> permissions.allows(ConfigPermissions.readPermission(refusal.name)))
-                        .map(Refusal::text)
+                        .flatMap(refusal -> refusal.shownTo(permissions))
                         .toList()));
     }
 
@@ -130,9 +146,11 @@ public final class StoredContentCheck {
         PermissionSet granted = access.mode() == AccessMode.ACCESS_MODE_OFF
                 ? PermissionSet.ALL
                 : access.permissions(entry.getPrincipal());
+        AtomicReference<@Nullable RequiredPermission> lacking = new AtomicReference<>();
         // Only sending traffic matters here, so a consent also settles the case of a publisher whose account is gone.
         Consumer<RequiredPermission> require = needed -> {
-            if (!needed.anyOf().contains(AccessAction.ACCESS_ACTION_READ)) {
+            if (!needed.anyOf().contains(AccessAction.ACCESS_ACTION_READ) && !granted.allows(needed)) {
+                lacking.set(needed);
                 granted.require(needed);
             }
         };
@@ -147,7 +165,9 @@ public final class StoredContentCheck {
             return Optional.of(new Refusal(
                     name,
                     name + " (namespace " + name.namespace() + ", version " + entry.getVersion()
-                            + ") would be refused now: " + e.getMessage()));
+                            + ") would be refused now: ",
+                    String.valueOf(e.getMessage()),
+                    lacking.get()));
         }
     }
 }

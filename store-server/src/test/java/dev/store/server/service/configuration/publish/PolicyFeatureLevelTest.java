@@ -54,7 +54,11 @@ class PolicyFeatureLevelTest {
         PolicyParser parser = new PolicyParser(ConfigModule.trees());
         ConfigView entries = new ConfigView(neverCalled(ConfigView.Listener.class));
         PolicyPublication rule = new PolicyPublication(
-                parser, new PolicyView(parser), neverCalled(ServiceDirectory.class), namespace -> Set.of());
+                parser,
+                new PolicyView(parser),
+                neverCalled(ServiceDirectory.class),
+                (namespace, isTarget) -> Set.of(),
+                name -> List.of());
         var unused = new PublishValidator(
                         entries,
                         List.of(rule),
