@@ -21,6 +21,8 @@ final class FullYamlParser {
             "checks",
             "client",
             "cluster",
+            "console",
+            "consul",
             "dns",
             "history",
             "http",

@@ -10,10 +10,12 @@ import dev.store.api.locks.LockSpec;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
 import dev.store.cli.command.StreamCommand;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,9 @@ public abstract class HoldingCommand extends StreamCommand {
             lock = acquisition.join();
         } catch (CompletionException e) {
             throw GrpcErrors.fromGrpc(e);
+        } catch (CancellationException e) {
+            // A signal has ended the wait, and determines the exit code.
+            return ExitCode.FAILED;
         } finally {
             removeShutdownHook(cancelHook);
         }

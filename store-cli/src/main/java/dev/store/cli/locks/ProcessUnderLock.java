@@ -92,6 +92,7 @@ final class ProcessUnderLock {
     }
 
     private int supervise(ProcessTree job) {
+        boolean announced = false;
         for (long polls = 1; job.isWorking(); polls++) {
             if (lost.isDone() || isAtRisk()) {
                 stop(job);
@@ -110,6 +111,13 @@ final class ProcessUnderLock {
                 return ExitCode.FAILED;
             } else if (polls % POLLS_PER_REFRESH == 0) {
                 job.refresh();
+                if (!announced && !job.root().isAlive() && job.isWorking()) {
+                    announced = true;
+                    context.err()
+                            .println(
+                                    "store: the command has exited; holding the lock until its background processes end");
+                    context.err().flush();
+                }
             }
             ProcessTree.pause();
         }

@@ -18,7 +18,9 @@ import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -126,15 +128,23 @@ public final class StatusCommand extends CallCommand {
         members.add(reports);
         members.print("no members");
         if (context.terminal().out() && !json()) {
-            // A terminal's width cuts the notes in the table short.
-            for (String problem : reports.stream()
-                    .flatMap(report -> report.statusOrDefault().getProblemsList().stream())
-                    .distinct()
-                    .toList()) {
-                context.println("note: " + problem.replaceAll("\\p{Cc}", "?"));
-            }
+            printNotes(reports);
         }
         return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    /** Prints each note in full, with the members that report it. A terminal's width cuts the notes in the table short. */
+    private void printNotes(List<Report> reports) throws IOException {
+        Map<String, List<String>> reporters = new LinkedHashMap<>();
+        for (Report report : reports) {
+            StatusResponse status = report.statusOrDefault();
+            status.getProblemsList().forEach(problem -> reporters
+                    .computeIfAbsent(problem, first -> new ArrayList<>())
+                    .add(status.getName()));
+        }
+        for (Map.Entry<String, List<String>> note : reporters.entrySet()) {
+            context.println((String.join(", ", note.getValue()) + ": " + note.getKey()).replaceAll("\\p{Cc}", "?"));
+        }
     }
 
     private List<Endpoint> endpoints(BlockingClient client) {
