@@ -28,6 +28,8 @@ const PROBLEMS = [
     { pattern: /^clock/, title: "The clocks differ", command: "date -u" },
     { pattern: /^disk: a sync has not/, title: "The disk hangs", command: "store status" },
     { pattern: /^disk: a sync takes/, title: "The disk is slow", command: "store status" },
+    { pattern: /^damaged files/, title: "Files are damaged", command: "store status" },
+    { pattern: /belongs to another history/, title: "A second cluster was met", command: "store status" },
     { pattern: /^network:/, title: "The network has a fault", command: "store status" },
     { pattern: /^disk/, title: "Disk space is low", command: "store status" },
     {

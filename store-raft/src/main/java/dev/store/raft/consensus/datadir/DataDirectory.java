@@ -175,6 +175,10 @@ public final class DataDirectory implements AutoCloseable {
                     + "\" (expected: \"" + options.self().name() + "\")");
         }
         if (!identity.groupId().equals(options.groupId())) {
+            if (Files.exists(logDirectory(options))) {
+                throw new ReplicaException(file + ": names the cluster " + identity.groupId() + " (expected: "
+                        + options.groupId() + ", whose log is here); it is damaged. " + REPLACEMENT_ADVICE);
+            }
             throw new ReplicaException("data directory " + directory + ": belongs to cluster " + identity.groupId()
                     + " (expected: " + options.groupId() + ")");
         }
@@ -210,7 +214,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private static Identity read(Path file) throws IOException {
         Map<String, String> fields = new LinkedHashMap<>();
-        for (String line : Files.readAllLines(file)) {
+        for (String line : new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .lines()
+                .toList()) {
             int equals = line.indexOf('=');
             if (equals > 0) {
                 fields.put(line.substring(0, equals), line.substring(equals + 1));
@@ -225,7 +231,9 @@ public final class DataDirectory implements AutoCloseable {
                     fields.getOrDefault("raft_id", field(fields, "member")));
         } catch (IllegalArgumentException e) {
             throw new ReplicaException(
-                    file + ": " + fields + " (expected: format, member, group and created_ms); it is damaged", e);
+                    file + ": " + fields + " (expected: format, member, group and created_ms); it is damaged. "
+                            + REPLACEMENT_ADVICE,
+                    e);
         }
     }
 

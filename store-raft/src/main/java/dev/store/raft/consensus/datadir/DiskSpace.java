@@ -97,7 +97,7 @@ public final class DiskSpace {
     private String problem(long free) {
         return "disk: " + (free >> 20) + " MiB free for " + directory + " (expected: at least " + (LOW_BYTES >> 20)
                 + " MiB)"
-                + (refusing ? "; writes that add data are rejected until space is freed" : "")
+                + (refusing ? "; writes that add data are rejected unless a running majority has space" : "")
                 + ": enlarge the disk, or delete keys and then run `store compact REVISION --physical`";
     }
 

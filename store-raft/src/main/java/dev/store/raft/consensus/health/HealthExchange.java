@@ -7,6 +7,7 @@ import dev.store.raft.v1.HealthReport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
@@ -16,9 +17,12 @@ import org.apache.ratis.protocol.RaftPeer;
 final class HealthExchange {
 
     private final MemberClients clients;
+    private final Predicate<String> replicates;
     private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
-    HealthExchange(MemberClients clients) {
+    /** @param replicates whether a member is known to respond on its Raft port */
+    HealthExchange(MemberClients clients, Predicate<String> replicates) {
+        this.replicates = replicates;
         this.clients = clients;
     }
 
@@ -38,7 +42,7 @@ final class HealthExchange {
 
     private void call(String id, String address, HealthReport own) {
         Peer peer = peers.computeIfAbsent(id, first -> new Peer());
-        peer.checked();
+        peer.checked(replicates.test(id));
         long start = System.nanoTime();
         var unused = clients.at(address).exchangeHealth(own).whenComplete((report, failure) -> {
             if (failure == null && report.getMember().equals(id)) {

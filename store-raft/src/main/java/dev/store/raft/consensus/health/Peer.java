@@ -32,17 +32,17 @@ final class Peer {
     @GuardedBy("this")
     private long checksWithoutResponse = EXPIRY_CHECKS;
 
-    /** The consecutive checks at which the peer called this member, but did not respond to calls. */
+    /** The consecutive checks at which the peer was known to run, but did not respond to calls. */
     @GuardedBy("this")
     private long oneWayChecks;
 
-    /** Counts a health check. */
-    synchronized void checked() {
+    /** Counts a health check, at which the peer may be known to respond on its Raft port. */
+    synchronized void checked(boolean replicates) {
         checksWithoutResponse++;
         if (++checksWithoutReport >= EXPIRY_CHECKS) {
             report = null;
         }
-        oneWayChecks = report != null && !responds() ? oneWayChecks + 1 : 0;
+        oneWayChecks = (replicates || report != null) && !responds() ? oneWayChecks + 1 : 0;
     }
 
     /** Records a report that came with the peer's call or with its response. */

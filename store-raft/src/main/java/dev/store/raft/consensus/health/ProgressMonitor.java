@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
@@ -81,7 +82,7 @@ public final class ProgressMonitor {
     public ProgressMonitor(Dependencies member) {
         this.member = member;
         this.raft = member.raft();
-        this.exchange = new HealthExchange(raft.endpoints());
+        this.exchange = new HealthExchange(raft.endpoints(), this::replicates);
         this.failover = new Failover(member.transfer(), member.campaign());
     }
 
@@ -165,6 +166,12 @@ public final class ProgressMonitor {
         });
         return report.setReady(!report.getLeader().isEmpty() && member.ready().getAsBoolean())
                 .build();
+    }
+
+    private boolean replicates(String id) {
+        LogAppender appender = member.appenders().of(RaftPeerId.valueOf(id));
+        return appender != null
+                && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < 2 * PERIOD.toMillis();
     }
 
     private DiskLatency disk() {

@@ -30,12 +30,15 @@ record SelfDiagnosis(Map<Fault, String> faults, boolean unready, boolean leftBeh
     /** A member is not ready if it has not applied what another member had applied this many checks ago. */
     private static final int BEHIND_CHECKS = 3;
 
+    /** Syncs of this length are reported, even if no other member does better. */
+    private static final long VERY_SLOW_SYNC_MS = 500;
+
     /** After a disk operation of this length a member is not ready, even if no other member does better. */
     private static final long HUNG_MS = 10_000;
 
     /**
      * @param noContactChecks the consecutive checks at which {@link #lacksLeader} was true
-     * @param oneWay the members that call this member, but cannot be called
+     * @param oneWay the members that are known to run, but cannot be called
      */
     static SelfDiagnosis of(ClusterHealth cluster, long noContactChecks, List<String> oneWay) {
         HealthReport own = cluster.own();
@@ -84,11 +87,11 @@ record SelfDiagnosis(Map<Fault, String> faults, boolean unready, boolean leftBeh
                     Fault.DISK_STALLED,
                     "disk: a sync has not completed for " + Math.round(own.getPendingSyncMs() / 1e3)
                             + " s; check the disk and the kernel log");
-        } else if (cluster.hasSlowDisk(own)) {
+        } else if (cluster.hasSlowDisk(own) || own.getMedianSyncMs() >= VERY_SLOW_SYNC_MS) {
             faults.put(
                     Fault.DISK_SLOW,
                     "disk: a sync takes " + own.getMedianSyncMs()
-                            + " ms, much longer than on the other members; check the disk and its other users");
+                            + " ms (the median of the last five); check the disk and its other users");
         }
         if (cluster.hasSlowNetwork(own)) {
             faults.put(

@@ -92,7 +92,7 @@ final class QuorumLossDiagnosis {
             if (!response.leader.isEmpty()) {
                 return "\"" + RaftIds.name(response.leader)
                         + "\" is the leader, but its messages do not arrive here: can it reach "
-                        + ownRaftEndpoint() + ", or is another node running as member \""
+                        + ownRaftEndpoint() + ", does this member's disk hang, or is another node running as member \""
                         + RaftIds.name(raft.self()) + "\" (store member list)?";
             }
             String trouble = begun && response.trouble.isEmpty() && response.lastIndex < 0 ? EMPTY : response.trouble;

@@ -74,6 +74,9 @@ class DataDirectoryTest {
         refused("n2", CLUSTER, "belongs to member \"n1\" (expected: \"n2\")");
         UUID other = UUID.randomUUID();
         refused("n1", other, "belongs to cluster " + CLUSTER + " (expected: " + other + ")");
+
+        Files.createDirectories(directory.resolve("raft/" + other + "/current"));
+        refused("n1", other, "it is damaged. Keep the data directory");
     }
 
     @Test

@@ -30,6 +30,7 @@ class SelfDiagnosisTest {
     @Test
     void memberKeepsItsClientsIfAllDisksAreSlow() {
         reports.running.forEach(member -> member.setLastSyncMs(3_000).setMedianSyncMs(3_000));
+        assertThat(diagnosis().faults()).containsOnlyKeys(Fault.DISK_SLOW);
         reports.n2.setPendingSyncMs(3_000).setSyncedIndex(9);
 
         assertThat(diagnosis().faults()).containsOnlyKeys(Fault.DISK_STALLED);

@@ -45,6 +45,11 @@ public final class HttpServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        calls.close();
+        try {
+            calls.close();
+        } catch (RuntimeException e) {
+            // A call that has outlasted the server cannot report its cancellation to the request's event loop.
+            LOG.warn("requests were still in flight when the HTTP server stopped: {}", e.toString());
+        }
     }
 }
