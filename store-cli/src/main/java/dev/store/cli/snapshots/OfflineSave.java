@@ -73,7 +73,9 @@ record OfflineSave(Context context, Path file, Path data, boolean partial, boole
                 "DATA_DAMAGED",
                 damage,
                 "Nothing was saved. Use another member's directory or a backup"
-                        + (partial ? "." : ", or add --stale to save the writes before the damage."),
+                        + (partial
+                                ? "."
+                                : ". If only the log is damaged, add --stale to save the writes before the damage."),
                 ExitCode.FAILED);
     }
 }

@@ -71,7 +71,8 @@ final class QuorumLossDiagnosis {
                     : "waiting to be added to a cluster: store member add " + self.name() + " --client "
                             + self.clientEndpoint() + " --raft " + self.raftEndpoint()
                             + " (not needed if it replaces a member with this name and these addresses: the leader then adds"
-                            + " it automatically)";
+                            + " it automatically). If most members have lost their data, see \"Recover from quorum loss\" in"
+                            + " docs/operations/backup.md";
             if (!found.equals(reason) && !found.isEmpty()) {
                 LOG.warn("no leader: {}", found);
             }
