@@ -60,7 +60,8 @@ store access mode enforce
 
 # Without a token the backup fails and deletes nothing. With one, it keeps the newest two.
 sed -i 's/KEEP=14/KEEP=2/; s/^#STORE_CA/STORE_CA/' /etc/store/backup.env
-touch /var/backups/store/store-2020010{1,2,3}T000000Z.snapshot
+store snapshot save /tmp/earlier.snapshot
+for day in 1 2 3; do install -o store -m 600 /tmp/earlier.snapshot "/var/backups/store/store-2020010${day}T000000Z.snapshot"; done
 exits 7 back_up
 [ "$(backups | wc -l)" = 3 ]
 store token create backup --role operator >/etc/store/backup.token
