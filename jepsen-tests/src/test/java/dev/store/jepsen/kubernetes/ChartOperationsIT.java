@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the procedures of docs/operations/kubernetes.md that restart or add members. */
-@Tag("long")
 class ChartOperationsIT {
     @Test
+    @Tag("long")
     void clusterGrowsFromThreeToFiveMembers() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             release.deploy();
@@ -42,6 +42,7 @@ class ChartOperationsIT {
     }
 
     @Test
+    @Tag("long")
     void clusterShrinksAndSurvivesTheRestartOfAllPods() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             release.deploy("--set=replicas=4,initialMembers=4");
@@ -58,6 +59,7 @@ class ChartOperationsIT {
     }
 
     @Test
+    @Tag("long")
     void backupIsRestoredIntoANewCluster() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             String single = "--set=replicas=1,initialMembers=1,backup.enabled=true";
@@ -124,6 +126,7 @@ class ChartOperationsIT {
     }
 
     @Test
+    @Tag("long")
     void restartKeepsAChangedPasswordAndMode() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             release.deploy("--set=replicas=1,initialMembers=1");
