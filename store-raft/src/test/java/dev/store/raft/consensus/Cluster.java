@@ -45,6 +45,9 @@ import org.apache.ratis.util.ExitUtils;
 public final class Cluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    /** After a failed snapshot transfer, Ratis waits 16 s once or twice before it retries; see {@code RaftSettings}. */
+    static final Duration SNAPSHOT_TIMEOUT = TIMEOUT.plusSeconds(2 * 16);
+
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(1_000
             + 1_000 * Integer.getInteger("test.fork", 1)
             + ThreadLocalRandom.current().nextInt(300));
@@ -256,7 +259,7 @@ public final class Cluster implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("log not purged: " + log(member));
             }
-            put(member, "filler" + i % 10, value);
+            putWithRetries(member, "filler" + i % 10, value);
         }
     }
 
@@ -297,10 +300,14 @@ public final class Cluster implements AutoCloseable {
     }
 
     public static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        await(what, TIMEOUT, condition);
+    }
+
+    static void await(String what, Duration timeout, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited " + TIMEOUT + " for " + what);
+                throw new AssertionError("waited " + timeout + " for " + what);
             }
             LockSupport.parkNanos(5_000_000);
         }

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests taking, installing and restoring snapshots on clusters of real replicas. */
-@Timeout(90)
+@Timeout(150)
 class SnapshotTest {
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -70,6 +70,7 @@ class SnapshotTest {
 
                 Cluster.await(
                         "a snapshot on " + away,
+                        Cluster.SNAPSHOT_TIMEOUT,
                         () -> !cluster.node(away).dependencies().installed.isEmpty());
                 assertThat(cluster.read(away, "k")).isEqualTo("after");
                 assertThat(value(old, "k")).as("a view of the replaced state").isEqualTo("before");

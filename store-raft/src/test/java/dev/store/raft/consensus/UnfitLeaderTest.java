@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ReadOptions;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.ReplicaHealth;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +41,25 @@ class UnfitLeaderTest {
             ReplicaHealth health = cluster.replica(other).health();
             assertThat(health.roundTrips()).doesNotContainKey(blocked);
             assertThat(health.syncs().total()).isPositive();
+        }
+    }
+
+    @Test
+    void memberThatWasCutOffServesAsSoonAsItHearsTheLeader(@TempDir Path directory) {
+        try (Cluster cluster = Cluster.start(directory, 3)) {
+            String member = cluster.follower();
+            RatisReplica replica = cluster.replica(member);
+            cluster.putWithRetries(member, "key", "value");
+            cluster.partition().mute(member);
+            await("the refusal of reads", Duration.ofMinutes(1), () -> replica.fresh(
+                            ReadOptions.getDefaultInstance(), Duration.ofMillis(50))
+                    .handle((revision, failure) -> String.valueOf(failure).contains("cut off"))
+                    .join());
+
+            cluster.partition().heal();
+            await("a heartbeat", () -> replica.info().leader() != null);
+
+            assertThat(cluster.read(member, "key")).isEqualTo("value");
         }
     }
 }

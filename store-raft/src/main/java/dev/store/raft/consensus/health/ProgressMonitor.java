@@ -60,7 +60,9 @@ public final class ProgressMonitor {
 
     // Used only by the checking thread.
     private final Map<ReplicaHealth.Fault, Long> loggedAt = new EnumMap<>(ReplicaHealth.Fault.class);
-    private long noContactChecks;
+
+    /** Written only by the checking thread. */
+    private volatile long noContactChecks;
 
     /**
      * The member's components. The last two must not block.
@@ -107,9 +109,8 @@ public final class ProgressMonitor {
         appliedElsewhere = Stream.concat(Stream.of(highest), appliedElsewhere.stream())
                 .limit(ClusterHealth.LEFT_BEHIND_CHECKS)
                 .toList();
-        HealthReport own = report();
-        ClusterHealth cluster =
-                new ClusterHealth(own, others, Quorum.of(raft.division().getRaftConf()));
+        ClusterHealth cluster = comparedWith(others);
+        HealthReport own = cluster.own();
         diagnose(cluster);
         failover.check(cluster);
         if (own.getChecksBehind() > 1 || noContactChecks > 1) {
@@ -143,6 +144,15 @@ public final class ProgressMonitor {
         if (refusal != null && next.bypassed()) {
             member.applied().failAll(refusal);
         }
+    }
+
+    /** The diagnosis at this moment. A member may have recovered since the last check, and must then not send clients away. */
+    private SelfDiagnosis rediagnose() {
+        return SelfDiagnosis.of(comparedWith(exchange.reports()), noContactChecks, List.of());
+    }
+
+    private ClusterHealth comparedWith(List<HealthReport> others) {
+        return new ClusterHealth(report(), others, Quorum.of(raft.division().getRaftConf()));
     }
 
     private HealthReport report() {
@@ -191,7 +201,7 @@ public final class ProgressMonitor {
 
     /** Whether the cluster makes progress without this member, so that its subscribers should move. */
     public boolean isLeftBehind() {
-        return diagnosis.leftBehind();
+        return diagnosis.leftBehind() && rediagnose().leftBehind();
     }
 
     /** Whether this member's disk is stalled while the cluster commits without it. */
@@ -215,7 +225,8 @@ public final class ProgressMonitor {
      * @param needsDisk whether the request waits for this member to apply entries
      */
     public <T> CompletableFuture<T> admit(boolean needsDisk, Supplier<CompletableFuture<T>> request) {
-        StoreException refusal = diagnosis.refusal(needsDisk);
+        StoreException refusal =
+                diagnosis.refusal(needsDisk) == null ? null : rediagnose().refusal(needsDisk);
         return refusal == null ? request.get() : CompletableFuture.failedFuture(refusal);
     }
 
