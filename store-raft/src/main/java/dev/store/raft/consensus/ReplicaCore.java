@@ -178,7 +178,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 applied,
                 disk,
                 () -> status.info().ready(),
-                machine::forceVote,
+                machine::probeDisk,
                 handover::transfer,
                 handover::campaign));
     }

@@ -254,6 +254,10 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         force(LogSyncs::vote);
     }
 
+    void probeDisk() {
+        force(LogSyncs::probe);
+    }
+
     @Override
     public void logUnreadable() {
         events.logUnreadable();

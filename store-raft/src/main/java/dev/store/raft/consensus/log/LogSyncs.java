@@ -1,6 +1,7 @@
 package dev.store.raft.consensus.log;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
@@ -40,5 +41,14 @@ public final class LogSyncs {
     /** Makes a stored vote durable before it is sent. Any thread may call this. */
     public void vote() throws IOException {
         directorySync.forceAlways();
+    }
+
+    /** Syncs the log directory only to see whether the disk responds. Any thread may call this. */
+    public void probe() throws IOException {
+        try {
+            directorySync.forceAlways();
+        } catch (FileSystemException e) {
+            // The directory was not opened, for example for lack of file descriptors. Only a failed sync loses data.
+        }
     }
 }
