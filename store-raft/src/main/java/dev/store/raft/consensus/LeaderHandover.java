@@ -41,7 +41,11 @@ final class LeaderHandover {
     /** Starts a transfer of leadership. If it fails, the successor starts an election. */
     void transfer(String successor) {
         blocking.execute(() -> {
-            var unused = membership.transfer(successor);
+            var unused = membership.transfer(successor).whenComplete((leader, failure) -> {
+                if (failure != null) {
+                    logFailure(ReplicaException.describe(failure));
+                }
+            });
         });
     }
 
@@ -68,14 +72,16 @@ final class LeaderHandover {
             String leader = membership.transfer("").get(longestMs, TimeUnit.MILLISECONDS);
             LOG.info("leadership transferred: member={} leader={}", name, leader);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn(
-                    "leadership transfer failed: member={} reason=\"{}\"",
-                    name,
+            logFailure(
                     e instanceof TimeoutException
                             ? "timed out after " + longestMs + " ms"
                             : ReplicaException.describe(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void logFailure(String reason) {
+        LOG.warn("leadership transfer failed: member={} reason=\"{}\"", name, reason);
     }
 }

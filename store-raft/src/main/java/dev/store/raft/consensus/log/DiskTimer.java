@@ -45,6 +45,9 @@ public final class DiskTimer implements Timekeeper {
 
     @Override
     public synchronized Context time() {
+        if (isIdle()) {
+            Arrays.fill(recentMillis, 0);
+        }
         running = true;
         changedAt = nanoTime.getAsLong();
         return stop;

@@ -139,4 +139,13 @@ class FailoverTest {
 
         assertThat(actions).as("seed %d", seed).isEmpty();
     }
+
+    @Test
+    void memberThatHasJustStartedIsNotTheFirstChoice() {
+        reports.n1.setDiskShort(true);
+        reports.n2.setReady(false);
+        checks(2);
+
+        assertThat(actions).containsExactly("n1 to n3");
+    }
 }

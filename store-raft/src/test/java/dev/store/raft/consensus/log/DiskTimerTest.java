@@ -31,5 +31,8 @@ class DiskTimerTest {
         millis.addAndGet(61_000);
         assertThat(timer.lastMillis()).isZero();
         assertThat(timer.medianMillis()).isZero();
+
+        timer.time().stop();
+        assertThat(timer.medianMillis()).as("expired durations do not return").isZero();
     }
 }
