@@ -85,7 +85,11 @@ final class DamageMonitor implements AutoCloseable {
             explained.addProblems("repairing itself from the other members; its damaged files are in "
                     + files.directory() + ": " + repaired);
         } else if (hasOldFiles) {
-            explained.addProblems("was repaired after damage; check the disk, and then delete " + files.directory());
+            // Without a working majority, or after new damage, a rescue may need the old files.
+            String advice = known == null && core.status().info().ready()
+                    ? "check the disk, and then delete "
+                    : "its old files are in ";
+            explained.addProblems("was repaired after damage; " + advice + files.directory());
         }
         String refusal = core.snapshots().checks().refusal();
         if (refusal != null && !core.status().info().ready()) {

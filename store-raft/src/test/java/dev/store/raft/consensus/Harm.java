@@ -9,6 +9,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -37,11 +38,20 @@ enum Harm {
 
     /** The files under a directory whose names match. */
     static List<Path> find(Path directory, String name) throws IOException {
-        List<Path> found = Directories.files(directory).stream()
+        List<Path> found = files(directory).stream()
                 .filter(file -> file.getFileName().toString().matches(name))
                 .toList();
         assertThat(found).as(name).isNotEmpty();
         return found;
+    }
+
+    /** Unlike {@link Directories#files}, this ignores a temporary file that a running member renames meanwhile. */
+    private static List<Path> files(Path directory) throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path entry : Directories.list(directory)) {
+            files.addAll(Files.isRegularFile(entry) ? List.of(entry) : files(entry));
+        }
+        return files;
     }
 
     /** Puts incompressible values, so that the middle of a table file is a data block. */

@@ -32,20 +32,33 @@ class RepairTest {
             flipTable(leader);
             cluster.start(cluster.address(replaced), cluster.all());
 
-            Cluster.await(
-                    "the replacement", () -> cluster.replica(replaced).info().ready());
+            Cluster.await("the replacement", Cluster.SNAPSHOT_TIMEOUT, () -> cluster.replica(replaced)
+                    .info()
+                    .ready());
+            // After an unrelated election, the damaged member has sent nothing, and only its scrub finds the damage.
+            cluster.replica(leader).core().logUnreadable();
             Cluster.await(
                     "a request to restart",
                     () -> !cluster.node(leader).dependencies().fatal.isEmpty());
             cluster.stop(leader);
             // With these settings, an empty directory would found a cluster.
             cluster.start(cluster.address(leader), List.of(cluster.address(leader)));
-            Cluster.await("the repair", () -> cluster.replica(leader).info().ready());
+            Cluster.await("the repair", Cluster.SNAPSHOT_TIMEOUT, () -> cluster.replica(leader)
+                    .info()
+                    .ready());
 
             assertThat(cluster.replica(leader).core().raft().id()).isNotEqualTo(leader);
             assertThat(cluster.readLocal(leader, "a6")).isNotEmpty().isEqualTo(cluster.readLocal(replaced, "a6"));
             assertThat(directory.resolve(leader + "/damaged/REASON")).content().contains("checksum mismatch");
             assertThat(cluster.node(replaced).dependencies().fatal).isEmpty();
+
+            Cluster.await(
+                    "the advice to clean up", () -> problems(cluster, leader).contains("then delete"));
+            cluster.partition().isolate(leader, cluster.nodes.keySet());
+            Cluster.await(
+                    "the loss of the majority",
+                    () -> cluster.replica(leader).info().leader() == null);
+            assertThat(problems(cluster, leader)).contains("was repaired").doesNotContain("delete");
         }
     }
 
@@ -97,8 +110,7 @@ class RepairTest {
     void aSurvivorWithoutMarkersSavesItsWholeLogAndPurgesNothingThatRatisStillNeeds() throws IOException {
         try (Cluster cluster = start(2)) {
             Harm.fill(cluster, "b");
-            Cluster.await(
-                    "the last write", () -> !cluster.readLocal("n1", "b11").isEmpty());
+            assertThat(cluster.read("n1", "b11")).isNotEmpty();
             long revision = cluster.replica("n1").info().revision();
             List.of("n1", "n2").forEach(cluster::stop);
             assertThat(cluster.restart("n1").replica().core().machine().takeSnapshot())
