@@ -45,6 +45,7 @@ public final class LeaderLossDetector implements Runnable {
     public void run() {
         long now = nanoClock.getAsLong();
         if (leftBehind.getAsBoolean()) {
+            heardNanos = now;
             end.accept(SubscriptionInterceptor.leftBehind());
         } else if (hearsLeader.getAsBoolean()) {
             heardNanos = now;

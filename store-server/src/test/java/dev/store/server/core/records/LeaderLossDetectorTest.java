@@ -58,4 +58,16 @@ class LeaderLossDetectorTest {
 
         assertThat(ended).extracting(StoreException::code).containsExactly(ErrorCode.NOT_READY);
     }
+
+    @Test
+    void streamsGetTheWholePeriodAfterTheMemberWasLeftBehind() {
+        leftBehind.set(true);
+        seconds(20);
+        ended.clear();
+        leftBehind.set(false);
+        leader.set(false);
+        seconds(9);
+
+        assertThat(ended).isEmpty();
+    }
 }
