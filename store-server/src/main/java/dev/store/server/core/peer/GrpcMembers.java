@@ -56,6 +56,11 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
         }
     }
 
+    /** The node's event loops, on which the connections run. */
+    public EventLoopGroup eventLoops() {
+        return eventLoops;
+    }
+
     @Override
     public @Nullable NodeTls tls() {
         return tls;

@@ -7,15 +7,14 @@ import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.peer.PeerCallbackService;
 import dev.store.server.core.peer.v1.VoucherGrpc;
 import dev.store.server.core.tls.NodeTls;
+import dev.store.server.core.transport.ConnectionRegistry;
 import dev.store.server.settings.Endpoint;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,12 +34,16 @@ final class CallbackPort {
         if (tls != null && !tls.acceptsPlaintext()) {
             return () -> {};
         }
-        NettyServerBuilder port = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()));
-        if (tls != null && tls.dialsWithTls()) {
-            port.sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()))
-                    .build());
+        // During a TLS rollout, some members call with TLS and others without it.
+        ConnectionRegistry connections = new ConnectionRegistry();
+        if (tls != null) {
+            connections.enableTls(tls);
         }
-        Server server = port.directExecutor()
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
+                .bossEventLoopGroup(members.eventLoops())
+                .workerEventLoopGroup(members.eventLoops())
+                .channelFactory(connections::listener)
+                .directExecutor()
                 .addService(new PeerCallbackService(members.guard()))
                 .fallbackHandlerRegistry(new NotReady())
                 .build()
