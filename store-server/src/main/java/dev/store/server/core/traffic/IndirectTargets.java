@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Checks the ways in which a policy reaches another service without naming it as a target. A team can register any address as its
@@ -27,10 +26,15 @@ final class IndirectTargets {
 
     /** @param aliases all names of the sidecars' certificates that are valid for a name */
     void check(Function<String, List<String>> aliases) {
-        for (String name : certificateNames(policy)) {
-            certificateName(
-                    name,
-                    Stream.concat(Stream.of(name), aliases.apply(name).stream()).toList());
+        TrafficPolicy published = policies.stable(namespace, policy.getService());
+        for (String name : CertificateClaim.names(policy)) {
+            CertificateClaim claim = new CertificateClaim(policy.getService(), name, aliases.apply(name), published);
+            forEachOther((space, other) -> {
+                if (claim.identifies(other, space.equals(namespace))) {
+                    consent.check(
+                            "tls.names (" + name + " also identifies another service)", space, other.getService());
+                }
+            });
         }
         for (int i = 0; i < policy.getRoutesCount(); i++) {
             host(
@@ -40,35 +44,6 @@ final class IndirectTargets {
                     "routes[" + i + "].redirect.host",
                     policy.getRoutes(i).getRedirect().getHost());
         }
-    }
-
-    /**
-     * A certificate's names are valid in all namespaces. So that no other policy can lock an owner out, a name that the policy already
-     * has is compared only with service names, and a service may use its own name within its namespace.
-     */
-    private void certificateName(String name, List<String> aliases) {
-        boolean isNew = !isCertifiedAs(policies.stable(namespace, policy.getService()), name);
-        forEachOther((space, other) -> {
-            boolean isNeighbor = space.equals(namespace);
-            if (isNeighbor && name.equals(policy.getService())) {
-                return;
-            }
-            if (aliases.stream()
-                    .anyMatch(alias -> (isNeighbor && other.getService().equalsIgnoreCase(alias))
-                            || (isNew && isCertifiedAs(other, alias)))) {
-                consent.check("tls.names (" + name + " also identifies another service)", space, other.getService());
-            }
-        });
-    }
-
-    private static List<String> certificateNames(TrafficPolicy policy) {
-        return policy.hasTls() && policy.getTls().getNamesCount() == 0
-                ? List.of(policy.getService())
-                : policy.getTls().getNamesList();
-    }
-
-    private static boolean isCertifiedAs(TrafficPolicy policy, String name) {
-        return certificateNames(policy).stream().anyMatch(name::equalsIgnoreCase);
     }
 
     private void host(String position, String authority) {
