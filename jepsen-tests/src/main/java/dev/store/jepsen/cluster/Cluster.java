@@ -214,7 +214,7 @@ public final class Cluster implements AutoCloseable {
     /** Waits until every live node knows the leader and has reached the leader's revision. */
     public void awaitReady(Duration limit) {
         Node leader = awaitLeader(limit);
-        long revision = leader.client().status().getHeader().getRevision();
+        long revision = leader.client().awaitStatus().getHeader().getRevision();
         for (Node node : live()) {
             awaitRevision(node, revision, limit);
         }

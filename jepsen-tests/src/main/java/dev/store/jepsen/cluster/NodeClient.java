@@ -150,6 +150,11 @@ public final class NodeClient implements AutoCloseable {
         return maintenance(Duration.ofSeconds(5)).status(StatusRequest.getDefaultInstance());
     }
 
+    /** The status, with a timeout for callers that do not retry. */
+    public StatusResponse awaitStatus() {
+        return maintenance(Duration.ofMinutes(1)).status(StatusRequest.getDefaultInstance());
+    }
+
     /** The node's hash of all entries at a revision. */
     public HashResponse hash(long revision) {
         return maintenance(Duration.ofMinutes(1))

@@ -55,7 +55,12 @@ class DamageIT {
 
             // The restarted members must authenticate the damaged one by calling it back, although it cannot start.
             flip(second.data().resolve("raft"), "log_.*");
-            cluster.nodes().forEach(Node::start);
+            cluster.nodes().stream().filter(node -> node != second).forEach(Node::start);
+            Await.until(
+                    REPAIR,
+                    "a healthy majority",
+                    () -> store.shell("bin/store get last" + at(first)).exitCode() == 0);
+            second.start();
             awaitRepair(second);
             assertThat(run(store, 0, "get last" + at(second))).isEqualTo("write\n");
         }

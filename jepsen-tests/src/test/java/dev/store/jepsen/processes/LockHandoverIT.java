@@ -31,7 +31,7 @@ class LockHandoverIT {
 
     @Test
     void aStoppedHolderKeepsTheLockUntilItsWholeJobHasEnded() {
-        assertThat(handOver("handover-stop", "semaphore job --permits 1 --ttl 1m --grace 2s", "", "kill $first"))
+        assertThat(handOver("handover-stop", "semaphore job --permits 1 --ttl 1m --grace 5s", "", "kill $first"))
                 .contains("got TERM", "first: 143", "alone");
     }
 
@@ -53,13 +53,13 @@ class LockHandoverIT {
                 read -r via <&"${RELAY[0]}"
                 """;
 
-        assertThat(handOver("handover-cut", "lock job --grace 1m", relay, "kill $RELAY_PID"))
+        assertThat(handOver("handover-cut", "lock job --ttl 20s --grace 1m", relay, "kill $RELAY_PID"))
                 .contains("the command was terminated", "first: 5", "alone");
     }
 
     @Test
     void theJobOfAKilledHolderEndsWithIt() {
-        assertThat(handOver("handover-kill", "lock job", "", "kill -KILL $first"))
+        assertThat(handOver("handover-kill", "lock job --ttl 20s", "", "kill -KILL $first"))
                 .contains("first: 137", "alone");
     }
 }

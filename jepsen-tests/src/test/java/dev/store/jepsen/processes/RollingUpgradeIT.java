@@ -121,7 +121,7 @@ class RollingUpgradeIT {
     }
 
     private void awaitSnapshot(Node node) {
-        long applied = node.client().status().getLog().getAppliedIndex();
+        long applied = node.client().awaitStatus().getLog().getAppliedIndex();
         await("a snapshot of " + node, () -> node.client().status().getLog().getSnapshotIndex() >= applied);
     }
 
@@ -136,7 +136,7 @@ class RollingUpgradeIT {
         long wanted = rounds(load) + ROUNDS_PER_STEP;
         await("round " + wanted + " of the load", () -> !load.isAlive() || rounds(load) >= wanted);
         assertThat(load.isAlive()).as(load.logTail()).isTrue();
-        long revision = cluster.leader().client().status().getHeader().getRevision();
+        long revision = cluster.leader().client().awaitStatus().getHeader().getRevision();
         cluster.nodes().forEach(node -> cluster.awaitRevision(node, revision, Await.TIMEOUT));
         assertThat(cluster.nodes().stream()
                         .map(node -> node.client().hash(revision).getHash())
