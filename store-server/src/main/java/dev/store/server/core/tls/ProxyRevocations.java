@@ -1,7 +1,8 @@
 package dev.store.server.core.tls;
 
+import static dev.store.server.core.tls.TlsCredentials.isFrom;
+
 import dev.store.api.internal.Sha256;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CRLException;
 import java.security.cert.X509CRL;
@@ -89,18 +90,6 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
         return !list.getThisUpdate().toInstant().isAfter(now)
                 && (list.getNextUpdate() == null
                         || list.getNextUpdate().toInstant().isAfter(now.plus(MARGIN)));
-    }
-
-    private static boolean isFrom(X509CRL list, X509Certificate ca) {
-        if (!list.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
-            return false;
-        }
-        try {
-            list.verify(ca.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     private static String encode(X509CRL list) {

@@ -175,10 +175,9 @@ record TlsCredentials(
             if (lists.isEmpty()) {
                 throw file.invalid("contains no revocation list", "a CRL, as PEM or DER");
             }
-            for (X509CRL list : lists) {
-                checkIssuer(file, list, authorities);
-            }
-            return List.copyOf(lists);
+            return lists.stream()
+                    .filter(list -> applies(file, list, lists, authorities))
+                    .toList();
         } catch (CertificateException | CRLException e) {
             throw file.invalid("is damaged: " + e.getMessage(), "a CRL, as PEM or DER");
         }
@@ -186,23 +185,32 @@ record TlsCredentials(
 
     /**
      * Verifies the signature of a CRL. The CRL of an intermediate CA is accepted unverified, because only the peers
-     * that present that CA have its certificate.
+     * that present that CA have its certificate. The CRL of another CA with the same name is ignored if each trusted CA of that name
+     * has its own, because members and proxies share the file and may trust different CAs.
      */
-    private static void checkIssuer(CredentialFile file, X509CRL list, List<X509Certificate> authorities) {
+    private static boolean applies(
+            CredentialFile file, X509CRL list, Collection<X509CRL> all, List<X509Certificate> authorities) {
         List<X509Certificate> issuers = authorities.stream()
                 .filter(authority -> authority.getSubjectX500Principal().equals(list.getIssuerX500Principal()))
                 .toList();
-        boolean signed = issuers.isEmpty()
-                || issuers.stream().anyMatch(issuer -> {
-                    try {
-                        list.verify(issuer.getPublicKey());
-                        return true;
-                    } catch (GeneralSecurityException e) {
-                        return false;
-                    }
-                });
-        if (!signed) {
-            throw file.invalid("was not signed by " + subject(issuers.get(0)), "a CRL that this CA has signed");
+        if (issuers.isEmpty() || issuers.stream().anyMatch(issuer -> isFrom(list, issuer))) {
+            return true;
+        }
+        if (issuers.stream().allMatch(issuer -> all.stream().anyMatch(other -> isFrom(other, issuer)))) {
+            return false;
+        }
+        throw file.invalid("was not signed by " + subject(issuers.get(0)), "a CRL that this CA has signed");
+    }
+
+    static boolean isFrom(X509CRL list, X509Certificate ca) {
+        if (!list.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            list.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
         }
     }
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -252,5 +253,20 @@ class TlsCredentialsTest {
                 .isNull();
         assertThat(read().distrustReason(List.of(stranger.getCertificate())))
                 .contains("not issued by a CA in tls.authorities");
+    }
+
+    @Test
+    void theListOfAnotherCaWithTheSameNameIsIgnoredBesideTheRightOne() throws IOException {
+        X509Bundle leaked = ca.issue("CN=leaked", builder -> builder);
+        X509Bundle valid = ca.issue("CN=valid", builder -> builder);
+        ca.revoke("ca.crl", leaked);
+        Path other = Files.createDirectory(directory.resolve("other"));
+        new TestCa(other, "ca").revoke("ca.crl", valid);
+        Path both = Files.write(
+                other.resolve("ca.crl"), Files.readAllBytes(directory.resolve("ca.crl")), StandardOpenOption.APPEND);
+        settings.put("tls.revocations", both.toString());
+
+        assertThat(read().isRevoked(List.of(leaked.getCertificate()))).isTrue();
+        assertThat(read().isRevoked(List.of(valid.getCertificate()))).isFalse();
     }
 }
