@@ -20,6 +20,9 @@ class CertificateClaimTest {
             blog       | blog           | old       | blog        | false    | true
             blog.shop  | blog.shop pay  | old       | other       | true     | true
             blog.shop  | blog.shop pay  | blog.shop | other       | true     | false
+            alt        | alt pay        | alt       | pay         | true     | true
+            blog       | blog pay       | blog      | pay         | true     | false
+            pay.shop.  | none           | old       | pay.shop    | false    | true
             pay        | pay            | pay       | other       | true     | true
             """)
     void aNameIdentifiesEveryServiceOfItsCertificate(
@@ -29,8 +32,9 @@ class CertificateClaimTest {
             String expected,
             boolean isNeighbor,
             boolean needsConsent) {
-        CertificateClaim claim =
-                new CertificateClaim("blog", name, List.of(certificate.split(" ", -1)), policy("blog", published));
+        String normalized = CertificateClaim.names(policy("blog", name)).get(0);
+        CertificateClaim claim = new CertificateClaim(
+                "blog", normalized, List.of(certificate.split(" ", -1)), policy("blog", published));
 
         assertThat(claim.identifies(policy("pay", expected), isNeighbor)).isEqualTo(needsConsent);
     }
