@@ -89,7 +89,6 @@
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- 3.9.6 did not resolve: its parent POM was missing. -->
@@ -439,11 +438,6 @@
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
       </dependency>
-      <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${jqwik.version}</version>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -466,11 +460,6 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -549,8 +538,6 @@
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
-              <!-- jqwik stores the seeds of failed properties here, outside the sources, and tries them first in the next run. -->
-              <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <!-- A number that is unique among concurrent test JVMs. Each JVM derives its own port range from it. -->
               <!-- Without the sign, Maven would evaluate the placeholder to an empty string before Surefire sees it. -->
               <test.fork>+${surefire.forkNumber}</test.fork>
@@ -731,7 +718,7 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:UnusedMethod:ExemptingMethodAnnotations=net.jqwik.api.Provide</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

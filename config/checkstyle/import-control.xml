@@ -11,6 +11,7 @@
   <disallow pkg="dev.store"/>
 
   <subpackage name="api" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="org.apache.ratis"/>
     <disallow pkg="org.rocksdb"/>
@@ -18,6 +19,7 @@
   </subpackage>
 
   <subpackage name="raft" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
@@ -56,6 +58,7 @@
     lives in core. Each service and adapter has one line below that lets it import its own packages.
   -->
   <subpackage name="server" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.server"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
@@ -97,6 +100,7 @@
   </subpackage>
 
   <subpackage name="cli" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.cli"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>

@@ -3,11 +3,10 @@ package dev.store.api.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.OperationId;
+import dev.store.seeds.Cases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** Tests that sequence numbers are assigned in order, and stay within the members' deduplication window. */
@@ -107,9 +106,12 @@ class OperationSequencerTest {
         assertThat(begin().refused).isTrue();
     }
 
-    @Property(tries = 200, seed = "18")
-    void theWindowIsNeverExceededAndEveryNumberIsGivenOnce(@ForAll long seed) {
-        Random random = new Random(seed);
+    @Test
+    void theWindowIsNeverExceededAndEveryNumberIsGivenOnce() {
+        Cases.run(200, OperationSequencerTest::checkRandomSteps);
+    }
+
+    private static void checkRandomSteps(Random random) {
         int window = 1 + random.nextInt(16);
         OperationSequencer numbers = new OperationSequencer(1, window);
         List<OperationId> inFlight = new ArrayList<>();

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.store.seeds.Cases;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.StringLength;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,21 +133,36 @@ class TypedTextTest {
                 .hasMessageContaining("0xc3");
     }
 
-    @Property(tries = 300, seed = "18")
-    void addressesRoundTrip(@ForAll @IntRange(min = 1, max = 65_535) int port, @ForAll("hosts") String host) {
-        HostPort address = new HostPort(host, port);
+    @Test
+    void addressesRoundTrip() {
+        List<String> hosts = List.of("localhost", "10.0.0.1", "::1", "fe80::1%eth0", "a-b.c_d.example", "2001:db8::7");
+        List<HostPort> edges = hosts.stream()
+                .flatMap(host -> Stream.of(1, 2, 65_534, 65_535).map(port -> new HostPort(host, port)))
+                .toList();
 
-        assertThat(HostPorts.parse(address.toString(), null)).containsExactly(address);
+        Cases.check(
+                300,
+                edges,
+                random -> new HostPort(Cases.oneOf(random, hosts), 1 + random.nextInt(65_535)),
+                address -> assertThat(HostPorts.parse(address.toString(), null)).containsExactly(address));
     }
 
-    @net.jqwik.api.Provide
-    net.jqwik.api.Arbitrary<String> hosts() {
-        return net.jqwik.api.Arbitraries.of(
-                "localhost", "10.0.0.1", "::1", "fe80::1%eth0", "a-b.c_d.example", "2001:db8::7");
+    @Test
+    void noInputCausesAnUnexpectedException() {
+        Cases.check(
+                500,
+                List.of("", " ", "\0", "\uFFFD", "\uFFFF", "9".repeat(300)),
+                TypedTextTest::randomText,
+                TypedTextTest::checkParsedOrRejected);
     }
 
-    @Property(tries = 500, seed = "18")
-    void noInputCausesAnUnexpectedException(@ForAll @StringLength(max = 300) String typed) {
+    /** Draws ASCII text, or text from the whole Basic Multilingual Plane. */
+    private static String randomText(Random random) {
+        int bound = random.nextBoolean() ? 0x80 : 0x10000;
+        return String.join("", Cases.listOf(random, 300, () -> Character.toString(random.nextInt(bound))));
+    }
+
+    private static void checkParsedOrRejected(String typed) {
         Duration time = TimeText.parse(typed);
         Long size = SizeText.parse(typed);
 

@@ -11,15 +11,13 @@ import dev.store.api.v1.TrafficStep;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficValueMatch;
+import dev.store.seeds.Cases;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -115,26 +113,35 @@ class RouteMatchingTest {
                         org.assertj.core.groups.Tuple.tuple("routes[1]", true, "method is GET"));
     }
 
-    @Provide
-    Arbitrary<TrafficPolicy> policies() {
-        Arbitrary<TrafficMatch> matches = Combinators.combine(
-                        Arbitraries.of("", "/a", "/b", "/a/b"), Arbitraries.of("", "GET", "POST"))
-                .as((prefix, method) -> {
-                    TrafficMatch.Builder match = match().setPathPrefix(prefix);
-                    return method.isEmpty()
-                            ? match.build()
-                            : match.addMethods(method).build();
-                });
-        return matches.list()
-                .ofMaxSize(3)
-                .map(some -> TrafficRoute.newBuilder().addAllMatches(some).build())
-                .list()
-                .ofMaxSize(5)
-                .map(routes -> TrafficPolicy.newBuilder().addAllRoutes(routes).build());
+    private static TrafficMatch randomMatch(Random random) {
+        return match().setPathPrefix(Cases.oneOf(random, List.of("", "/a", "/b", "/a/b")))
+                .addAllMethods(Cases.oneOf(random, List.of(List.<String>of(), List.of("GET"), List.of("POST"))))
+                .build();
     }
 
-    @Property(tries = 300, seed = "18")
-    void theFirstRouteThatMatchesAloneDecides(@ForAll("policies") TrafficPolicy policy) {
+    private static TrafficPolicy policyOf(List<List<TrafficMatch>> routes) {
+        TrafficPolicy.Builder policy = TrafficPolicy.newBuilder();
+        routes.forEach(matches -> policy.addRoutesBuilder().addAllMatches(matches));
+        return policy.build();
+    }
+
+    @Test
+    void theFirstRouteThatMatchesAloneDecides() {
+        List<TrafficPolicy> edges = new ArrayList<>(List.of(policyOf(List.of()), policyOf(List.of(List.of()))));
+        for (String prefix : List.of("", "/a/b")) {
+            TrafficMatch.Builder match = match().setPathPrefix(prefix);
+            edges.add(policyOf(List.of(List.of(match.build()))));
+            edges.add(policyOf(List.of(List.of(match.addMethods("POST").build()))));
+        }
+
+        Cases.check(
+                300,
+                edges,
+                random -> policyOf(Cases.listOf(random, 5, () -> Cases.listOf(random, 3, () -> randomMatch(random)))),
+                RouteMatchingTest::checkFirstMatchDecides);
+    }
+
+    private static void checkFirstMatchDecides(TrafficPolicy policy) {
         for (String path : List.of("/", "/a", "/a/b/c", "/b")) {
             TestCall call = get(path);
             TrafficRoute expected = policy.getRoutesList().stream()
@@ -153,14 +160,18 @@ class RouteMatchingTest {
         }
     }
 
-    @Property(tries = 200, seed = "18")
-    void eachTargetGetsItsShareOfAHundredCalls(@ForAll @net.jqwik.api.constraints.IntRange(max = 100) int first) {
+    @Test
+    void eachTargetGetsItsShareOfAHundredCalls() {
+        IntStream.rangeClosed(0, 100).forEach(RouteMatchingTest::checkShare);
+    }
+
+    private static void checkShare(int first) {
         TrafficRoute route = TrafficRoute.newBuilder()
                 .addTargets(TrafficTarget.newBuilder().setSubset("new").setWeight(first))
                 .addTargets(TrafficTarget.newBuilder().setSubset("old").setWeight(100 - first))
                 .build();
 
-        long toNew = java.util.stream.IntStream.range(0, TrafficShares.WHOLE)
+        long toNew = IntStream.range(0, TrafficShares.WHOLE)
                 .filter(point -> TrafficShares.target(route, point)
                         .orElseThrow()
                         .getSubset()

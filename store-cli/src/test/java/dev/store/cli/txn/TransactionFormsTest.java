@@ -12,13 +12,10 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.seeds.Cases;
 import java.util.List;
 import java.util.function.Function;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -206,53 +203,55 @@ class TransactionFormsTest {
         assertThatThrownBy(() -> TxnJsonParser.parse("[".repeat(100_000))).hasMessageContaining("nested");
     }
 
-    @Provide
-    Arbitrary<String> pieces() {
-        return Arbitraries.of(
-                        "value(",
-                        "mod(\"a b\")",
-                        "exists(a)",
-                        ")",
-                        " = ",
-                        ">=",
-                        "17",
-                        "-1",
-                        "99999999999999999999",
-                        "\"x\\ny\"",
-                        "\"",
-                        "'",
-                        "\\xff",
-                        "\\",
-                        "\n",
-                        "\n\n",
-                        "\r\n",
-                        "then:",
-                        "else:",
-                        "put k v",
-                        "get a c",
-                        "del p/",
-                        " --prefix",
-                        " --limit=5",
-                        " --lease ",
-                        "#",
-                        "{",
-                        "}",
-                        "[",
-                        "]",
-                        ",",
-                        "\"then\": [",
-                        "{\"put\": {\"key\": \"k\"",
-                        "\"compare\": ",
-                        "\0",
-                        "é",
-                        "\uFEFF")
-                .list()
-                .ofMaxSize(40)
-                .map(pieces -> String.join("", pieces));
+    private static final List<String> PIECES = List.of(
+            "value(",
+            "mod(\"a b\")",
+            "exists(a)",
+            ")",
+            " = ",
+            ">=",
+            "17",
+            "-1",
+            "99999999999999999999",
+            "\"x\\ny\"",
+            "\"",
+            "'",
+            "\\xff",
+            "\\",
+            "\n",
+            "\n\n",
+            "\r\n",
+            "then:",
+            "else:",
+            "put k v",
+            "get a c",
+            "del p/",
+            " --prefix",
+            " --limit=5",
+            " --lease ",
+            "#",
+            "{",
+            "}",
+            "[",
+            "]",
+            ",",
+            "\"then\": [",
+            "{\"put\": {\"key\": \"k\"",
+            "\"compare\": ",
+            "\0",
+            "é",
+            "\uFEFF");
+
+    @Test
+    void anyInputIsParsedOrRejectedWithAMessage() {
+        Cases.check(
+                1_000,
+                Stream.concat(Stream.of(""), PIECES.stream()).toList(),
+                random -> String.join("", Cases.listOf(random, 40, () -> Cases.oneOf(random, PIECES))),
+                TransactionFormsTest::checkParsedOrRejected);
     }
 
-    @Property(tries = 1_000, seed = "18")
-    void anyInputIsParsedOrRejectedWithAMessage(@ForAll("pieces") String typed) {
+    private static void checkParsedOrRejected(String typed) {
         for (Function<String, Txn> form : List.<Function<String, Txn>>of(TxnTextParser::parse, TxnJsonParser::parse)) {
             try {
                 assertThat(form.apply(typed)).isNotNull();

@@ -32,6 +32,7 @@ import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.seeds.Cases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,9 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Test;
 
 /**
  * A model-based test of the keyspace on a real RocksDB against {@link ReferenceMap}. It applies random commands, with
@@ -53,10 +52,14 @@ class KeyspaceModelTest {
     private static final int STEPS = 120;
     private static final long[] LEASES = {1, 2, 3};
 
-    @Property(tries = 12, seed = "18", shrinking = ShrinkingMode.OFF)
-    void behavesLikeAMapPerRevision(@ForAll long seed) throws IOException {
+    @Test
+    void behavesLikeAMapPerRevision() {
+        Cases.run(12, KeyspaceModelTest::checkRandomSteps);
+    }
+
+    private static void checkRandomSteps(Random random) throws IOException {
         Path directory = Files.createTempDirectory("store-model");
-        try (Run run = new Run(new Random(seed), directory)) {
+        try (Run run = new Run(random, directory)) {
             for (int step = 0; step < STEPS; step++) {
                 run.step();
             }

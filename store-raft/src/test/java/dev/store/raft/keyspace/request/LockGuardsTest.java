@@ -29,12 +29,10 @@ import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LockWaiterRecord;
+import dev.store.seeds.Cases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
 /** Tests which entries of a queue hold a lock, and commands that require a fencing token. */
@@ -197,9 +195,12 @@ class LockGuardsTest {
     }
 
     /** Compares the seek-based implementation with a simple model that grants the lock to the entries in order. */
-    @Property(tries = 200, seed = "18", shrinking = ShrinkingMode.OFF)
-    void holdersMatchASimpleQueueModel(@ForAll long seed) {
-        Random random = new Random(seed);
+    @Test
+    void holdersMatchASimpleQueueModel() {
+        Cases.run(200, LockGuardsTest::checkRandomSteps);
+    }
+
+    private static void checkRandomSteps(Random random) {
         TestKeyspace keyspace = new TestKeyspace(new MemoryStore());
         boolean semaphore = random.nextBoolean();
         LockQueue permits = LockQueue.semaphore(1 + random.nextInt(4));

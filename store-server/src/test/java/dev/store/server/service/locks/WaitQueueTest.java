@@ -7,6 +7,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.LockWaiterRecord;
+import dev.store.seeds.Cases;
 import dev.store.server.core.records.RecordChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory lock queues against a simple reference model. */
@@ -27,9 +25,12 @@ class WaitQueueTest {
      * Adds, removes and changes random entries, and applies each change to the view. After each change, exactly those
      * waiters must be woken whose entries were newly granted according to the model, or removed.
      */
-    @Property(tries = 300, seed = "18", shrinking = ShrinkingMode.OFF)
-    void aChangeWakesExactlyTheGrantedAndRemovedWaiters(@ForAll long seed) {
-        Random random = new Random(seed);
+    @Test
+    void aChangeWakesExactlyTheGrantedAndRemovedWaiters() {
+        Cases.run(300, WaitQueueTest::checkRandomSteps);
+    }
+
+    private static void checkRandomSteps(Random random) {
         QueueView view = new QueueView();
         view.loading();
         view.loaded(0);

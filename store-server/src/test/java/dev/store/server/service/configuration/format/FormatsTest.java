@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
+import dev.store.seeds.Cases;
 import dev.store.server.service.configuration.request.EntryName;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.BigRange;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -175,13 +178,26 @@ class FormatsTest {
                 .isEqualTo("[\"Infinity\",0.0,\"Infinity\"]");
     }
 
-    @Property(tries = 200, seed = "18")
-    void everyDecimalIsReadBackAsItWasWritten(
-            @ForAll @BigRange(min = "-1e20", max = "1e20") java.math.BigDecimal number) throws Exception {
-        String written = number.toPlainString();
+    @Test
+    void everyDecimalIsReadBackAsItWasWritten() {
+        List<BigDecimal> edges = Stream.of("0", "0.01", "1", "1e20")
+                .map(BigDecimal::new)
+                .flatMap(number -> Stream.of(number, number.setScale(2)))
+                .flatMap(number -> Stream.of(number, number.negate()))
+                .toList();
 
-        assertThat(yaml("a: " + written)).isEqualTo("{\"a\":" + written + "}");
-        assertThat(tree(ConfigType.CONFIG_TYPE_JSON, written).asText()).isEqualTo(written);
+        Cases.check(200, edges, FormatsTest::randomDecimal, number -> {
+            String written = number.toPlainString();
+
+            assertThat(yaml("a: " + written)).isEqualTo("{\"a\":" + written + "}");
+            assertThat(tree(ConfigType.CONFIG_TYPE_JSON, written).asText()).isEqualTo(written);
+        });
+    }
+
+    /** Draws a number with two decimal places, of any magnitude below 1e20. */
+    private static BigDecimal randomDecimal(Random random) {
+        BigDecimal number = new BigDecimal(new BigInteger(1 + random.nextInt(73), random), 2);
+        return random.nextBoolean() ? number : number.negate();
     }
 
     @ParameterizedTest
