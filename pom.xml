@@ -26,11 +26,14 @@
     <module>store-kubernetes</module>
     <module>store-dist</module>
     <module>store-testing</module>
+    <module>tests/harness</module>
+    <module>tests/e2e</module>
+    <module>tests/compat</module>
     <module>jepsen-tests</module>
     <module>bench</module>
-    <module>integrations/spring-boot-starter</module>
+    <module>clients/spring</module>
     <module>store-bom</module>
-    <module>store-repository</module>
+    <module>tests/repository</module>
   </modules>
 
   <properties>
@@ -763,7 +766,7 @@
       </build>
     </profile>
 
-    <!-- -Pdist: also the packages (store-dist) and the Maven repository directory (store-repository). -->
+    <!-- -Pdist: also the packages (store-dist) and the Maven repository directory (tests/repository). -->
     <profile>
       <id>dist</id>
       <properties>
@@ -838,7 +841,7 @@
       </properties>
     </profile>
 
-    <!-- -Dkubernetes.test=NAME: only that test of the package dev.store.jepsen.kubernetes. -->
+    <!-- -Dkubernetes.test=NAME: only that test of the package dev.store.compat.kubernetes. -->
     <profile>
       <id>selected-kubernetes-tests</id>
       <activation>

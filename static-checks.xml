@@ -31,7 +31,8 @@
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
-              <include>integrations/spring-boot-starter/src/*/java/**/*.java</include>
+              <include>tests/*/src/*/java/**/*.java</include>
+              <include>clients/spring/src/*/java/**/*.java</include>
               <include>config/test-seeds/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
@@ -68,7 +69,7 @@
           <sourceDirectories>
             <sourceDirectory>${root}</sourceDirectory>
           </sourceDirectories>
-          <includes>*/src/*/java/**/*.java,integrations/spring-boot-starter/src/*/java/**/*.java,config/test-seeds/java/**/*.java</includes>
+          <includes>*/src/*/java/**/*.java,tests/*/src/*/java/**/*.java,clients/spring/src/*/java/**/*.java,config/test-seeds/java/**/*.java</includes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
           <consoleOutput>true</consoleOutput>

@@ -12,37 +12,17 @@
 
   <artifactId>jepsen-tests</artifactId>
   <name>jepsen-tests</name>
-  <description>Jepsen-style fault-injection tests, and tests on real processes</description>
+  <description>Jepsen-style fault-injection tests</description>
 
   <properties>
     <test.forks>1</test.forks>
-    <!-- -Dkubernetes.test=NAME selects among the tests that need a network namespace, as -Dit.test does among the others. -->
-    <kubernetes.test>dev/store/jepsen/kubernetes/*IT</kubernetes.test>
-    <kubernetes.skip>true</kubernetes.skip>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>
-      <artifactId>store-api</artifactId>
-    </dependency>
-    <!-- Only for the build order: this module then uses the core that is free while store-server compiles. -->
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-raft</artifactId>
+      <artifactId>store-test-harness</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -51,24 +31,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <!-- Creates test certificates. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The DNS client of the differential tests. -->
-    <dependency>
-      <groupId>dnsjava</groupId>
-      <artifactId>dnsjava</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- etcd's Java client, which must work with Store unchanged. -->
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -80,41 +42,7 @@
         <configuration>
           <!-- These tests mostly wait. The test harness names its resources after its process id, so two JVMs do not collide. -->
           <forkCount>2</forkCount>
-          <!-- The short differential tests come last, so that both JVMs finish at about the same time. -->
-          <runOrder>reversealphabetical</runOrder>
-          <systemPropertyVariables>
-            <!-- Selects the JVM's port range. The sign is needed for the same reason as in test.fork. -->
-            <jepsen.fork>+${surefire.forkNumber}</jepsen.fork>
-          </systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>default</id>
-            <configuration>
-              <excludes combine.children="append">
-                <exclude>dev/store/jepsen/kubernetes/*</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <!-- One JVM, whose tests share a control plane, in a network namespace that has only loopback. -->
-          <execution>
-            <id>kubernetes</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <skipTests>${kubernetes.skip}</skipTests>
-              <test>${kubernetes.test}</test>
-              <forkCount>1</forkCount>
-              <jvm>${project.basedir}/src/test/isolated/bin/java</jvm>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-              </environmentVariables>
-              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-kubernetes.xml</summaryFile>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -173,60 +101,6 @@
   <profiles>
     <profile>
       <id>full</id>
-      <properties>
-        <kubernetes.skip>${skipTests}</kubernetes.skip>
-      </properties>
-      <dependencies>
-        <!-- ConfigServerIT runs an application with the starter's classes. -->
-        <dependency>
-          <groupId>dev.store</groupId>
-          <artifactId>store-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.store</groupId>
-          <artifactId>store-dist</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <id>selected-process-tests</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <properties>
-        <kubernetes.skip>true</kubernetes.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>selected-kubernetes-tests</id>
-      <activation>
-        <property>
-          <name>kubernetes.test</name>
-        </property>
-      </activation>
-      <properties>
-        <kubernetes.skip>false</kubernetes.skip>
-      </properties>
       <dependencies>
         <dependency>
           <groupId>dev.store</groupId>

@@ -4,8 +4,9 @@
 <!--
   THINK HARD ABOUT THE LAYERING OF THE PROJECT BEFORE CHANGING THIS FILE.
 
-  store-api <- store-raft <- store-server; store-cli, store-kubernetes, jepsen-tests and the starter for Spring see store-api only;
-  bench sees store-api and store-raft. A lower layer calls a higher one only through a listener that was registered at start.
+  store-api <- store-raft <- store-server; store-cli, store-kubernetes, the test harness and the starter for Spring see store-api only.
+  The process tests also see the harness, and bench sees the harness and store-raft.
+  A lower layer calls a higher one only through a listener that was registered at start.
 -->
 <import-control pkg="dev.store" strategyOnMismatch="allowed">
   <disallow pkg="dev.store"/>
@@ -140,14 +141,36 @@
     <disallow pkg="dev.store"/>
   </subpackage>
 
+  <subpackage name="harness" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.harness"/>
+    <allow pkg="dev.store.api"/>
+    <disallow pkg="dev.store"/>
+  </subpackage>
+
+  <subpackage name="e2e" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.e2e"/>
+    <allow pkg="dev.store.harness"/>
+    <allow pkg="dev.store.api"/>
+    <disallow pkg="dev.store"/>
+  </subpackage>
+
+  <subpackage name="compat" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.compat"/>
+    <allow pkg="dev.store.harness"/>
+    <allow pkg="dev.store.api"/>
+    <disallow pkg="dev.store"/>
+  </subpackage>
+
   <subpackage name="jepsen" strategyOnMismatch="allowed">
     <allow pkg="dev.store.jepsen"/>
+    <allow pkg="dev.store.harness"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
   </subpackage>
 
   <subpackage name="bench" strategyOnMismatch="allowed">
     <allow pkg="dev.store.bench"/>
+    <allow pkg="dev.store.harness"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>

@@ -1,4 +1,4 @@
-// Runs the Envoy that integrations/install-peers installs.
+// Runs the Envoy that tests/install-peers installs.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -15,7 +15,7 @@ export function proxyAddresses(count) {
 
 /** Starts an Envoy with the administrator's token, and returns the function that stops it. `edit` changes its bootstrap. */
 export async function startEnvoy(request, edit) {
-    if (!existsSync(ENVOY)) throw new Error(`${ENVOY} is missing; run integrations/install-peers envoy`);
+    if (!existsSync(ENVOY)) throw new Error(`${ENVOY} is missing; run tests/install-peers envoy`);
     const bootstrap = JSON.parse((await call("xds/bootstrap", { type: "XDS_CLIENT_TYPE_ENVOY", ...request })).text);
     const [store] = bootstrap.dynamic_resources.ads_config.grpc_services;
     store.initial_metadata = [{ key: "authorization", value: `Bearer ${process.env.STORE_TOKEN}` }];

@@ -1,6 +1,6 @@
 package dev.store.jepsen;
 
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.HarnessException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

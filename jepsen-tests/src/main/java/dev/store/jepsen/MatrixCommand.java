@@ -1,6 +1,6 @@
 package dev.store.jepsen;
 
-import dev.store.jepsen.cluster.Distribution;
+import dev.store.harness.Distribution;
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.run.RunResult;
 import dev.store.jepsen.run.RunSpec;

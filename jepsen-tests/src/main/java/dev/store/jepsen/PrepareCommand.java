@@ -1,6 +1,6 @@
 package dev.store.jepsen;
 
-import dev.store.jepsen.cluster.PreparedState;
+import dev.store.harness.PreparedState;
 import dev.store.jepsen.run.BackgroundLoad;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.NamespaceNetwork;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.NamespaceNetwork;
+import dev.store.harness.Node;
 
 /** Faults that block one port of one node, which still looks healthy on its other port. */
 final class BlockedPortFaults {

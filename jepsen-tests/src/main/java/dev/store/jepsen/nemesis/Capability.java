@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.NamespaceNetwork;
-import dev.store.jepsen.cluster.Shim;
-import dev.store.jepsen.cluster.SimulatedDisk;
+import dev.store.harness.NamespaceNetwork;
+import dev.store.harness.Shim;
+import dev.store.harness.SimulatedDisk;
 
 /** A capability that a fault requires of the machine and the cluster. */
 public enum Capability {

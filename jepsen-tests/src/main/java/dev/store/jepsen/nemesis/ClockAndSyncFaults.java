@@ -1,9 +1,9 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.Shim;
+import dev.store.harness.Await;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
+import dev.store.harness.Shim;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;

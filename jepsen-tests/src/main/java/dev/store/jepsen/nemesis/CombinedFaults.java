@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.ProxiedConnection;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
+import dev.store.harness.ProxiedConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.HarnessException;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,7 +1,7 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
 import java.util.List;
 import java.util.stream.Collectors;
 

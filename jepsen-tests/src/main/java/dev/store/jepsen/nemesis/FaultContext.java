@@ -1,9 +1,9 @@
 package dev.store.jepsen.nemesis;
 
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.Node;
 import dev.store.jepsen.checker.LivenessChecker;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Node;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;

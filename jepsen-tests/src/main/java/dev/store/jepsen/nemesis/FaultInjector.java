@@ -6,7 +6,7 @@ interface FaultInjector {
      * Injects the fault and removes it again. Does not wait for the cluster to recover.
      *
      * @return a description of the evidence that the fault took effect
-     * @throws dev.store.jepsen.cluster.HarnessException if the fault had no effect
+     * @throws dev.store.harness.HarnessException if the fault had no effect
      */
     String inject(FaultContext context);
 }

@@ -1,9 +1,9 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.HarnessException;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
 import io.grpc.StatusRuntimeException;
 
 /** Faults that block every sync of one node. The node cannot keep up with the writes, so it must stop being ready. */

@@ -3,9 +3,9 @@ package dev.store.jepsen.nemesis;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.MembersRequest;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.Node;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package dev.store.jepsen.nemesis;
 
+import dev.store.harness.Cluster;
+import dev.store.harness.HarnessException;
+import dev.store.harness.Node;
 import dev.store.jepsen.checker.LivenessChecker;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;

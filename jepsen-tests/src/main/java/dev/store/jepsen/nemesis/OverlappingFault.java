@@ -1,10 +1,10 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.FaultProxy;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.ProxiedConnection;
+import dev.store.harness.Await;
+import dev.store.harness.FaultProxy;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
+import dev.store.harness.ProxiedConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

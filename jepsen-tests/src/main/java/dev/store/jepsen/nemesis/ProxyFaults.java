@@ -1,8 +1,8 @@
 package dev.store.jepsen.nemesis;
 
-import dev.store.jepsen.cluster.FaultProxy;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.FaultProxy;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;

@@ -2,9 +2,9 @@ package dev.store.jepsen.nemesis;
 
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MembersRequest;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.store.jepsen.nemesis;
 
+import dev.store.harness.Cluster;
+import dev.store.harness.HarnessException;
+import dev.store.harness.Node;
+import dev.store.harness.StoreCommand;
 import dev.store.jepsen.checker.Restores;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.StoreCommand;
 import java.nio.file.Path;
 import java.util.List;
 

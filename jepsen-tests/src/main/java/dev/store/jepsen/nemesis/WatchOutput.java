@@ -3,7 +3,7 @@ package dev.store.jepsen.nemesis;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.HarnessException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

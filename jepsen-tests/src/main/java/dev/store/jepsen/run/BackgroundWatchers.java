@@ -1,8 +1,8 @@
 package dev.store.jepsen.run;
 
+import dev.store.harness.Cluster;
+import dev.store.harness.Node;
 import dev.store.jepsen.checker.HistoryValues;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.workload.WatchProcess;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.cluster.MemberHashes;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.HarnessException;
+import dev.store.harness.MemberHashes;
+import dev.store.harness.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Fault;
 import dev.store.jepsen.nemesis.FaultGroup;

@@ -1,8 +1,8 @@
 package dev.store.jepsen.run;
 
 import dev.store.api.v1.CompactRequest;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;

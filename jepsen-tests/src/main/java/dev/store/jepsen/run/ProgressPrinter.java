@@ -1,6 +1,6 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.cluster.Await;
+import dev.store.harness.Await;
 import dev.store.jepsen.history.OpType;
 import java.io.PrintStream;
 import java.time.Duration;

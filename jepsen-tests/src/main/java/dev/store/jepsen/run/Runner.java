@@ -1,17 +1,17 @@
 package dev.store.jepsen.run;
 
+import dev.store.harness.Cluster;
+import dev.store.harness.ClusterSpec;
+import dev.store.harness.Distribution;
+import dev.store.harness.HarnessException;
+import dev.store.harness.IneffectiveFaultException;
+import dev.store.harness.LeftoverCleanup;
+import dev.store.harness.NamespaceNetwork;
+import dev.store.harness.PreparedState;
+import dev.store.harness.TlsConfig;
 import dev.store.jepsen.checker.LivenessChecker;
 import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.checker.Verdict;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.ClusterSpec;
-import dev.store.jepsen.cluster.Distribution;
-import dev.store.jepsen.cluster.HarnessException;
-import dev.store.jepsen.cluster.IneffectiveFaultException;
-import dev.store.jepsen.cluster.LeftoverCleanup;
-import dev.store.jepsen.cluster.NamespaceNetwork;
-import dev.store.jepsen.cluster.PreparedState;
-import dev.store.jepsen.cluster.TlsConfig;
 import dev.store.jepsen.history.History;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.Capability;

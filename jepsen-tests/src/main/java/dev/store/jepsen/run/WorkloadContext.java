@@ -1,6 +1,6 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import java.util.List;
 import java.util.Random;

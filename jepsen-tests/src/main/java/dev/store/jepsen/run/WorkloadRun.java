@@ -1,7 +1,7 @@
 package dev.store.jepsen.run;
 
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Cluster;
+import dev.store.harness.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.history.OpType;
 import dev.store.jepsen.nemesis.FaultGroup;

@@ -1,9 +1,9 @@
 package dev.store.jepsen.run;
 
 import com.google.protobuf.ByteString;
+import dev.store.harness.Await;
+import dev.store.harness.Node;
 import dev.store.jepsen.checker.LivenessChecker;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;

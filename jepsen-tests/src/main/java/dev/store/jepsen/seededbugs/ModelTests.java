@@ -1,7 +1,7 @@
 package dev.store.jepsen.seededbugs;
 
-import dev.store.jepsen.cluster.Distribution;
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.Distribution;
+import dev.store.harness.HarnessException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

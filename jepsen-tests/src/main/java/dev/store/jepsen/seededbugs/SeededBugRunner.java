@@ -1,6 +1,6 @@
 package dev.store.jepsen.seededbugs;
 
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.HarnessException;
 import dev.store.jepsen.run.RunResult;
 import dev.store.jepsen.run.RunSpec;
 import dev.store.jepsen.run.Runner;

@@ -1,8 +1,8 @@
 package dev.store.jepsen.workload;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.NodeClient;
+import dev.store.harness.Await;
+import dev.store.harness.Node;
+import dev.store.harness.NodeClient;
 import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.List;

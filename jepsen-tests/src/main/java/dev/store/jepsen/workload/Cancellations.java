@@ -4,7 +4,7 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.LockState;
-import dev.store.jepsen.cluster.Await;
+import dev.store.harness.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.store.jepsen.workload;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.Await;
+import dev.store.harness.HarnessException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

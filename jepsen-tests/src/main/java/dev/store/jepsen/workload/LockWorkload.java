@@ -1,9 +1,9 @@
 package dev.store.jepsen.workload;
 
 import dev.store.api.locks.LockSpec;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Node;
-import dev.store.jepsen.cluster.StableEndpoints;
+import dev.store.harness.Await;
+import dev.store.harness.Node;
+import dev.store.harness.StableEndpoints;
 import dev.store.jepsen.history.HistoryRecorder;
 import java.util.ArrayList;
 import java.util.List;

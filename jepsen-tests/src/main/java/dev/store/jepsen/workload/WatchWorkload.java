@@ -1,7 +1,7 @@
 package dev.store.jepsen.workload;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;

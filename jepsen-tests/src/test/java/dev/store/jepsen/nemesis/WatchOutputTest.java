@@ -3,7 +3,7 @@ package dev.store.jepsen.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.HarnessException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.store.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Cluster;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
 import dev.store.jepsen.history.HistoryRecorder;
 import dev.store.jepsen.nemesis.FaultGroup;
 import java.time.Duration;

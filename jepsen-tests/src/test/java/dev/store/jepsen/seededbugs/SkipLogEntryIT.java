@@ -3,11 +3,11 @@ package dev.store.jepsen.seededbugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
-import dev.store.jepsen.cluster.Await;
-import dev.store.jepsen.cluster.Cluster;
-import dev.store.jepsen.cluster.ClusterSpec;
-import dev.store.jepsen.cluster.MemberHashes;
-import dev.store.jepsen.cluster.Node;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.ClusterSpec;
+import dev.store.harness.MemberHashes;
+import dev.store.harness.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.store.jepsen.workload;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.jepsen.cluster.HarnessException;
+import dev.store.harness.HarnessException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,5 +1,0 @@
-/** Differential tests of Consul's HTTP API. */
-@NullMarked
-package dev.store.jepsen.differential.consul;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Differential tests of DNS against the DNS interface of a real Consul server. */
-@NullMarked
-package dev.store.jepsen.differential.dns;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Differential tests of the etcd protocol against a real etcd server. */
-@NullMarked
-package dev.store.jepsen.differential.etcd;
-
-import org.jspecify.annotations.NullMarked;

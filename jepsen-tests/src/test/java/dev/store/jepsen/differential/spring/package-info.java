@@ -1,5 +1,0 @@
-/** Compares Store's Spring Cloud Config endpoint and the Spring Boot starter with the real Config Server. */
-@NullMarked
-package dev.store.jepsen.differential.spring;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Backward-compatibility tests with the recorded data and command output of earlier releases. */
-@NullMarked
-package dev.store.jepsen.released;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package dev.store.compat.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.harness.Distribution;
+import dev.store.harness.ExternalCommand.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the Helm chart without a cluster. */
+class ChartValuesIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void chartPassesLintWithAndWithoutItsOptions() {
+        for (String values : List.of("--set=replicas=3", Helm.ALL_OPTIONS)) {
+            assertThat(ContainerProcess.succeeded(Helm.run(directory, "lint", "--strict", Helm.CHART, values)))
+                    .contains("0 chart(s) failed");
+        }
+    }
+
+    @Test
+    void mistakesInTheValuesAreNamed() {
+        Map.of(
+                        "replica=5", "'replica' not allowed",
+                        "backup.enable=true", "'enable' not allowed",
+                        "storage.size=10GB", "/storage/size",
+                        "serviceAccountTokens.rules[0].subjekt=x", "'subjekt' not allowed",
+                        "replicas=2", "at least initialMembers",
+                        "settings.tls.mode=off", "settings.tls.mode is set by the chart",
+                        "sync.enabled=true", "sync.clusterName is not set",
+                        "ingress.enabled=true", "ingress.host is not set",
+                        "restore.file=a.snapshot", "restore.file needs replicas: 1",
+                        "backup.enabled=true,serviceAccountTokens.enabled=false", "set serviceAccountTokens.enabled")
+                .forEach((values, error) -> {
+                    Result result = Helm.run(directory, "template", "store", Helm.CHART, "--set=" + values);
+
+                    assertThat(result.exitCode()).as(values).isNotZero();
+                    assertThat(result.output()).contains(error);
+                });
+    }
+
+    @Test
+    void alertsAreThoseOfTheProjectWithTheJobOfTheRelease() throws IOException {
+        String alerts = Files.readString(Path.of(Helm.CHART, "../prometheus/alerts.yml"));
+
+        assertThat(Helm.run(directory, "template", "shop", Helm.CHART, Helm.ALL_OPTIONS)
+                        .output())
+                .contains(alerts.replace("job=\"store\"", "job=\"shop-store\"")
+                        .indent(2)
+                        .strip())
+                .contains("targetLabel: job, replacement: shop-store");
+    }
+
+    @Test
+    void emptyPodsWaitForAllOtherPods() {
+        assertThat(Helm.run(directory, "template", "store", Helm.CHART, "--set=replicas=5")
+                        .output())
+                .contains("--cluster.founding='all'")
+                .containsPattern("witnesses: .store-3[^,]*:7400,store-4[^,]*:7400");
+    }
+
+    @Test
+    void defaultImageHasTheVersionOfThisBuild() {
+        Matcher image = Pattern.compile("image: \"localhost/store:(.*)\"")
+                .matcher(Helm.run(directory, "template", "store", Helm.CHART).output());
+
+        assertThat(image.find()).isTrue();
+        assertThat(Distribution.find().layout().resolve("lib/server/store-server-" + image.group(1) + ".jar"))
+                .exists();
+    }
+}

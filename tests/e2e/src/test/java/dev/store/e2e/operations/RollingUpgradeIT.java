@@ -1,0 +1,195 @@
+package dev.store.e2e.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.client.EntryStream;
+import dev.store.api.client.Keys;
+import dev.store.api.client.StoreClient;
+import dev.store.api.v1.TransferLeadershipRequest;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.Distribution;
+import dev.store.harness.MemberHashes;
+import dev.store.harness.Node;
+import dev.store.harness.PeerProcess;
+import dev.store.harness.StoreCommand;
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the previous release beside this build, under load from the clients of both. No call may fail, and no member may stop. */
+@Timeout(1_800)
+class RollingUpgradeIT {
+    private static final int ROUNDS_PER_STEP = 5;
+
+    private final Path previous = PeerProcess.directory("store-release").resolve("lib");
+    private final Path current = Distribution.find().lib();
+
+    /** Frequent snapshots make each version start from a snapshot that the other has written. */
+    private final Cluster cluster = Cluster.create(3, Map.of("snapshot.interval", "3s"));
+
+    @AfterEach
+    void stopTheCluster() {
+        cluster.saveLogs(Path.of("target", "rolling-upgrade"));
+        cluster.close();
+    }
+
+    @Test
+    void oneMemberIsUpgradedAndRolledBackAndThenAllAreUpgraded() throws Exception {
+        cluster.nodes().forEach(node -> node.useJars(previous));
+        cluster.nodes().forEach(Node::start);
+        awaitReady();
+        Path stop = cluster.directory().resolve("stop");
+        try (PeerProcess load = startLoad(stop);
+                StoreClient client = StoreClient.builder()
+                        .endpoints(cluster.endpoints())
+                        .timeout(Duration.ofMinutes(1))
+                        .build()) {
+            Writers writers = new Writers(client, "upgrade/");
+            writers.start();
+            try {
+                upgrade(load);
+            } finally {
+                writers.stop();
+            }
+            Files.createFile(stop);
+            Await.until(Await.TIMEOUT, "the final checks of the load", () -> !load.isAlive());
+
+            assertThat(load.log()).contains(UpgradeLoad.PASSED);
+            assertThat(writers.failures).isEmpty();
+            Set<String> lost = new TreeSet<>(writers.acknowledged);
+            try (EntryStream entries = client.kv().stream(Keys.prefix("upgrade/"))) {
+                entries.forEach(entry -> lost.remove(entry.key().utf8()));
+            }
+            assertThat(lost).isEmpty();
+        }
+        MemberHashes.requireEqual(cluster, Await.TIMEOUT);
+        awaitReady();
+        assertThat(logs().lines()).noneMatch(line -> line.contains("FATAL") || line.contains("status=INTERNAL"));
+    }
+
+    private void upgrade(PeerProcess load) throws Exception {
+        awaitProgress(load);
+        Node first = cluster.followers().get(0);
+        for (Path jars : List.of(current, previous)) {
+            restart(first, jars, load);
+            lead(first);
+            awaitProgress(load);
+            awaitSnapshot(first);
+            StoreCommand.Result status = cluster.command(cluster.directory()).run("status");
+            assertThat(status.output()).contains("n1", "n2", "n3");
+        }
+        cluster.nodes().stream().filter(node -> node != first).forEach(node -> restart(node, current, load));
+        restart(first, current, load);
+        String raised = "feature level: " + newestFeatureLevel() + ", supported by all 3 members";
+        await(raised, () -> logs().contains(raised));
+        awaitProgress(load);
+    }
+
+    private void restart(Node node, Path jars, PeerProcess load) {
+        assertThat(node.terminate(Await.TIMEOUT)).as(node.logTail(20)).isZero();
+        node.useJars(jars);
+        node.start();
+        awaitReady();
+        awaitProgress(load);
+    }
+
+    private void lead(Node node) {
+        TransferLeadershipRequest request =
+                TransferLeadershipRequest.newBuilder().setName(node.name()).build();
+        await(
+                node + " to lead",
+                () -> cluster.leader() == node
+                        || node.client()
+                                .cluster(Duration.ofMinutes(1))
+                                .transferLeadership(request)
+                                .isInitialized());
+    }
+
+    private void awaitSnapshot(Node node) {
+        long applied = node.client().awaitStatus().getLog().getAppliedIndex();
+        await("a snapshot of " + node, () -> node.client().status().getLog().getSnapshotIndex() >= applied);
+    }
+
+    private void awaitReady() {
+        await("three ready members", () -> cluster.nodes().stream()
+                .allMatch(node -> node.client().isReady()));
+        cluster.awaitReady(Await.TIMEOUT);
+    }
+
+    /** Lets the load run for some rounds, and then compares the members' data. */
+    private void awaitProgress(PeerProcess load) {
+        long wanted = rounds(load) + ROUNDS_PER_STEP;
+        await("round " + wanted + " of the load", () -> !load.isAlive() || rounds(load) >= wanted);
+        assertThat(load.isAlive()).as(load.logTail()).isTrue();
+        long revision = cluster.leader().client().awaitStatus().getHeader().getRevision();
+        cluster.nodes().forEach(node -> cluster.awaitRevision(node, revision, Await.TIMEOUT));
+        assertThat(cluster.nodes().stream()
+                        .map(node -> node.client().hash(revision).getHash())
+                        .distinct())
+                .hasSize(1);
+    }
+
+    /** Waits for a condition, and fails at once if a member exits. */
+    private void await(String what, Supplier<Boolean> condition) {
+        Await.until(Await.TIMEOUT, what, () -> {
+            cluster.nodes().forEach(Node::requireRunning);
+            return condition.get();
+        });
+    }
+
+    private static long rounds(PeerProcess load) {
+        return load.log().lines().filter(UpgradeLoad.ROUND::equals).count();
+    }
+
+    private String logs() {
+        return cluster.nodes().stream()
+                .map(node -> node.logTail(Integer.MAX_VALUE))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The server's jars include the Java client. */
+    private PeerProcess startLoad(Path stop) {
+        List<String> command = PeerProcess.java(
+                "store-release", UpgradeLoad.class.getName(), List.of(cluster.endpoints(), stop.toString()));
+        int classPath = command.indexOf("-cp") + 1;
+        command.set(
+                classPath,
+                String.join(
+                        File.pathSeparator,
+                        command.get(classPath),
+                        Path.of("../harness/target/classes").toAbsolutePath().toString(),
+                        Path.of("target/test-classes").toAbsolutePath().toString()));
+        return PeerProcess.start(command, Map.of(), cluster.directory().resolve("load.log"));
+    }
+
+    /** Reads the level from the server's jars, which are not on this module's class path. */
+    private int newestFeatureLevel() throws Exception {
+        List<URL> urls = new ArrayList<>();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(current, "store-raft-*.jar")) {
+            for (Path jar : jars) {
+                urls.add(jar.toUri().toURL());
+            }
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(urls.toArray(URL[]::new), getClass().getClassLoader())) {
+            return loader.loadClass("dev.store.raft.keyspace.FeatureLevel")
+                    .getField("NEWEST")
+                    .getInt(null);
+        }
+    }
+}

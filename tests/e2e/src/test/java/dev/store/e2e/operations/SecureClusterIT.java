@@ -1,0 +1,103 @@
+package dev.store.e2e.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.harness.Distribution;
+import dev.store.harness.StoreCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the first steps with a secured cluster, as docs/operations/security.md describes them. */
+@Timeout(600)
+class SecureClusterIT {
+    @TempDir
+    Path directory;
+
+    private StoreCommand store;
+    private int port;
+
+    @BeforeEach
+    void start() {
+        store = new StoreCommand(
+                Distribution.find(),
+                directory,
+                Map.of(
+                        "HOME",
+                        directory.resolve("home").toString(),
+                        "STORE_LOCAL_DIR",
+                        directory.resolve("cluster").toString(),
+                        // The nodes run too briefly to gain from the optimizing compiler.
+                        "STORE_SERVER_JVM_OPTS",
+                        "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
+                        "PATH",
+                        System.getenv("PATH")));
+        port = StoreCommand.freeBasePort();
+        assertExitCode(0, "bin/store cluster start --secure --wait 3m --base-port " + port);
+    }
+
+    @AfterEach
+    void destroy() {
+        store.shell("bin/store cluster destroy --yes");
+    }
+
+    private String assertExitCode(int exitCode, String line) {
+        StoreCommand.Result result = store.shell(line);
+        assertThat(result.exitCode()).as("%s: %s", line, result.output()).isEqualTo(exitCode);
+        return result.output();
+    }
+
+    @Test
+    void theAdministratorHasAccessAndOtherUsersLearnWhatIsMissing() throws IOException {
+        assertExitCode(0, "bin/store put greeting hello --timeout 1m");
+        assertThat(assertExitCode(7, "bin/store put greeting hi --token ''"))
+                .contains("role with write of keys \"greeting\"");
+        assertExitCode(0, "echo 'correct horse' | bin/store user add bob --role reader --password-stdin");
+        assertExitCode(
+                0,
+                "bin/store context show -o json > before && export STORE_CONFIG=$PWD/bob.yaml"
+                        + " && E=$(sed 's/.*\"endpoints\":\"\\([^\"]*\\)\".*/\\1/' before)"
+                        + " && echo 'correct horse' | bin/store login bob --password-stdin --endpoints $E --ca"
+                        + " cluster/certificates/ca.pem");
+
+        for (String plain : new String[] {"get greeting", "watch greeting"}) {
+            assertThat(assertExitCode(7, "bin/store " + plain + " --context '' --endpoints 127.0.0.1:" + port))
+                    .contains("takes only connections with TLS", "Check --ca");
+        }
+        assertThat(assertExitCode(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting"))
+                .isEqualTo("hello\n");
+        assertThat(assertExitCode(7, "STORE_CONFIG=$PWD/bob.yaml bin/store put greeting hi"))
+                .contains("\"bob\" may not do this");
+        assertThat(assertExitCode(0, "bin/store access check bob read greeting"))
+                .contains("by role reader");
+        assertThat(assertExitCode(0, "timeout 60 bin/store elect job me -- echo elected"))
+                .contains("elected");
+
+        SecuredScrape.check(store, directory, port);
+    }
+
+    @Test
+    @Tag("long")
+    void clusterCommandsWorkWhicheverContextIsSelected() {
+        assertExitCode(
+                0,
+                "bin/store context add elsewhere --endpoints 127.0.0.1:1 --token other && bin/store context use elsewhere");
+
+        assertExitCode(0, "bin/store cluster restart 1 --wait 3m");
+        assertExitCode(0, "bin/store cluster stop");
+        assertExitCode(0, "bin/store cluster start --wait 3m");
+        assertExitCode(0, "bin/store cluster status");
+        assertExitCode(0, "bin/store put greeting hello --timeout 1m");
+        assertExitCode(0, "bin/store cluster destroy --yes");
+
+        assertThat(assertExitCode(0, "bin/store context list"))
+                .contains("elsewhere")
+                .doesNotContain("certificates", "local");
+    }
+}

@@ -1,0 +1,158 @@
+package dev.store.e2e.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import dev.store.harness.Await;
+import dev.store.harness.Cluster;
+import dev.store.harness.Node;
+import dev.store.harness.StoreCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests backward compatibility: the data of earlier commits opens completely, and commands still give compatible JSON
+ * output and exit codes.
+ */
+@Timeout(1_800)
+class ReleasedIT {
+    private static final String ALL = "dev.store.e2e.released.Release#all";
+    private static final int DENIED = 7;
+
+    /** The commands that run through {@code bin/store}, because they depend on its locale, class path or exit code. */
+    private static final Pattern LAUNCHED =
+            Pattern.compile("(put|get) names/|get absent|service register old |lock show |txn ");
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void aDataDirectoryOpensCompletelyAndCommandsGiveTheSameOutput(Release release) throws Exception {
+        try (Cluster cluster = Cluster.create(1, Map.of())) {
+            Node node = cluster.nodes().get(0);
+            unzip(release.data(), node.data());
+            node.start();
+            cluster.awaitReady(Await.TIMEOUT);
+            InProcessCommand store = Release.inProcess(directory, node);
+
+            requireResponses(release, node, "reads.txt", JsonCompatibility::missingContent);
+            requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
+            new AdapterRecords(release, node).check();
+            store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
+            assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
+            if (Files.exists(release.contexts())) {
+                requireCredentials(release, store);
+                OwnedLeases.check(release, store, node);
+                store.succeed("lease keep-alive 4711 --once");
+                store.succeed("lease revoke 4711");
+            }
+        }
+    }
+
+    /** The stored token and password still authenticate, and the stored roles allow what they did and no more. */
+    private void requireCredentials(Release release, InProcessCommand store) throws IOException {
+        Path contexts = directory.resolve(Release.CONTEXTS);
+        Files.createDirectories(contexts.getParent());
+        Files.copy(release.contexts(), contexts);
+        assertThat(store.succeed("whoami --context ci")).startsWith("token:ci");
+        store.succeed("login root --password-stdin < password.txt");
+        store.succeed("context use default");
+        store.succeed("access mode enforce");
+
+        store.succeed("put shop/cart 1 --context ci");
+        assertThat(store.run("get greeting --context ci").exitCode()).isEqualTo(DENIED);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void aSnapshotIsRestoredCompletely(Release release) throws Exception {
+        try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
+            Node node = restored.newJoiner("r1");
+            node.set("cluster.join", "false");
+            InProcessCommand store = Release.inProcess(directory, node);
+            StoreCommand.Result made = Release.command(directory, node)
+                    .run(
+                            "snapshot",
+                            "restore",
+                            release.backup().toAbsolutePath().toString(),
+                            "--cluster.name=restored",
+                            "--node.name=r1",
+                            "--node.data=" + node.data());
+            assertThat(made.exitCode()).as(made.output()).isZero();
+            node.start();
+            restored.awaitReady(Await.TIMEOUT);
+
+            for (CommandOutput before : release.recordedOutputs("reads.txt")) {
+                if (before.command().startsWith("range") || before.command().startsWith("config list")) {
+                    CommandOutput now = CommandOutput.of(store, before.command());
+                    assertThat(JsonCompatibility.missingShape(before.output(), now.output()))
+                            .as(now.line())
+                            .isEmpty();
+                }
+            }
+            if (Files.exists(release.contexts())) {
+                requireCredentials(release, store);
+            }
+        }
+    }
+
+    /** Only released commits promise compatible output. The other recorded commits are there for their stored data. */
+    @ParameterizedTest
+    @MethodSource("dev.store.e2e.released.Release#promised")
+    void writeCommandsGiveTheSameOutput(Release release) {
+        try (Cluster cluster = Cluster.start(1, Map.of("history.keep-time", "1d"))) {
+            requireResponses(release, cluster.leader(), "writes.txt", JsonCompatibility::missingShape);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void anOfflineClientReadsItsDiskCache(Release release) {
+        assertThat(ClientCaches.read(release.caches())).contains("host-1/a", "max=1");
+    }
+
+    private void requireResponses(
+            Release release, Node node, String commands, BiFunction<JsonElement, JsonElement, List<String>> compare) {
+        StoreCommand launcher = Release.command(directory, node);
+        InProcessCommand store = Release.inProcess(directory, node);
+        List<String> differences = new ArrayList<>();
+        for (CommandOutput before : release.recordedOutputs(commands)) {
+            CommandOutput now = LAUNCHED.matcher(before.command()).lookingAt()
+                    ? CommandOutput.of(launcher, before.command())
+                    : CommandOutput.of(store, before.command());
+            if (now.exitCode() != before.exitCode()) {
+                differences.add(before.command() + ": exit code " + now.exitCode() + " (expected: " + before.exitCode()
+                        + ") " + now.output());
+            }
+            compare.apply(before.output(), now.output()).forEach(one -> differences.add(before.command() + ": " + one));
+        }
+        assertThat(differences).isEmpty();
+    }
+
+    private static void unzip(Path file, Path target) throws IOException {
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            for (ZipEntry entry : zip.stream().toList()) {
+                Path path = target.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(path);
+                } else {
+                    Files.createDirectories(path.getParent());
+                    Files.copy(zip.getInputStream(entry), path);
+                }
+            }
+        }
+    }
+}
