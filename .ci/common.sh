@@ -1,0 +1,119 @@
+# shellcheck shell=bash
+# The functions that the scripts of this directory share. They run in the root of the checkout.
+export DEBIAN_FRONTEND=noninteractive npm_config_update_notifier=false PYTHONDONTWRITEBYTECODE=1
+
+fail() {
+  echo "$0: $*" >&2
+  exit 1
+}
+
+# Succeeds if $1 is one of $2...
+contains() {
+  local item
+  for item in "${@:2}"; do [ "$item" != "$1" ] || return 0; done
+  return 1
+}
+
+# Sets `selected` to the stages that the arguments name, in the order of `stages`. No argument selects all of them.
+# shellcheck disable=SC2154 # Each script defines `stages`.
+select_stages() {
+  local stage
+  for stage in "$@"; do
+    case $stage in
+      --list) printf '%s\n' "${stages[@]}" && exit ;;
+      -h | --help) sed -n '1d; /^#/!q; s/^# //p' ".ci/${0##*/}" && echo "Stages: ${stages[*]}" && exit ;;
+    esac
+    contains "$stage" "${stages[@]}" || { echo "$0: unknown stage '$stage' (expected: ${stages[*]})" >&2 && exit 2; }
+  done
+  selected=()
+  for stage in "${stages[@]}"; do
+    if [ $# -eq 0 ] || contains "$stage" "$@"; then selected+=("$stage"); fi
+  done
+}
+
+is_installed() {
+  case $1 in
+    javac) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version 2>&1) =~ javac\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 17)) ;;
+    postgresql) compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
+    python3-*) dpkg -s "$1" ;;
+    *) command -v "$1" ;;
+  esac >/dev/null 2>&1
+}
+
+debian_packages_of() {
+  case $1 in
+    chromium-headless-shell) echo chromium-headless-shell fonts-dejavu-core ;;
+    deb-systemd-helper) echo init-system-helpers ;;
+    dig) echo bind9-dnsutils ;;
+    etcd) echo etcd-server ;;
+    etcdctl) echo etcd-client ;;
+    gcc) echo gcc libc6-dev ;;
+    javac) echo openjdk-17-jdk-headless ;;
+    mkfs.ext4) echo e2fsprogs ;;
+    mvn) echo maven ;;
+    nginx) echo nginx-light ;;
+    patroni) echo patroni python3-etcd ;;
+    promtool) echo prometheus ;;
+    setpriv) echo util-linux ;;
+    tc) echo iproute2 ;;
+    *) echo "$1" ;;
+  esac
+}
+
+# Installs those of the programs $1... that are missing.
+need() {
+  local program packages missing=()
+  for program in "$@"; do
+    if is_installed "$program"; then continue; fi
+    if contains "$program" micromamba go; then fail "$program was not found; install a current release, and put it on the PATH"; fi
+    read -ra packages <<<"$(debian_packages_of "$program")"
+    contains "${packages[0]}" "${missing[@]}" || missing+=("${packages[@]}")
+  done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  if [ "$EUID" != 0 ] || ! is_installed apt-get; then fail "install these Debian packages or their equivalents: ${missing[*]}"; fi
+  apt-get update -qq
+  apt-get install -y -qq --no-install-recommends "${missing[@]}"
+}
+
+# Prints the programs that the stages $1... of .ci/run need.
+programs_of() {
+  local name
+  for name in "$@"; do
+    [ "$name" = report ] || echo javac mvn
+    case $name in
+      lint) echo git micromamba npm ;;
+      console) echo chromium-headless-shell npm nginx openssl python3-venv ;;
+      integration) echo tc setpriv ;;
+      faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
+      compat | e2e) echo dig etcdctl nginx npm promtool python3-venv redis-server ;;&
+      compat) echo micromamba patroni postgresql python3-consul python3-etcd3 ;;
+      kubernetes) echo micromamba ;;
+      e2e) echo adduser deb-systemd-helper ;;
+      report) echo git python3 ;;
+    esac
+  done | xargs
+}
+
+need_programs_of() {
+  local programs
+  read -ra programs <<<"$(programs_of "$@")"
+  need "${programs[@]}"
+}
+
+# STORE_SEED, which the browser tests read, also replaces the fixed seeds of the Java tests.
+maven() { mvn -B -ntp ${STORE_SEED:+"-Dstore.seed=$STORE_SEED"} "$@"; }
+
+find_reports() {
+  find . \( -name node_modules -o -path ./target \) -prune -o -path '*/target/*-reports/TEST-*.xml' -exec "$@" {} +
+}
+
+# Runs `mvn verify` with the arguments $2..., and copies the reports to directory $1, since the next build replaces them.
+maven_tests() {
+  local directory=$1
+  shift
+  rm -rf "$directory"
+  find_reports rm
+  maven "$@" verify
+  mkdir -p "$directory"
+  find_reports cp --parents -t "$directory"
+}

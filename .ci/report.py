@@ -1,0 +1,118 @@
+"""Prints the slowest test classes, and fails unless every test has run or belongs to .ci/release."""
+
+import argparse
+import re
+import subprocess
+import sys
+from collections import defaultdict
+from collections.abc import Iterator
+from pathlib import Path
+from xml.etree import ElementTree
+
+from java_tests import JavaTest, java_tests
+
+TAGS = {"full", "long"}
+# The tests of tests/repository build these projects, and count the tests that ran in them.
+SAMPLE_PROJECTS = "tests/repository/src/test/projects"
+# This class is a tool that JUnit starts. It writes the files that ReleasedIT reads.
+RECORDER = "ReleaseRecorder"
+CLIENTS = Path("tests/compat/clients")
+TEST_FILE_NAME = re.compile(r"test_.*\.py|.*_test\.(py|go)|.*\.(spec|test)\.[cm]?[jt]s")
+
+
+class Reports:
+    """The JUnit XML reports below a directory. Only test cases count, because concurrent classes can share a file."""
+
+    def __init__(self, directory: Path) -> None:
+        self.files = list(directory.rglob("TEST-*.xml"))
+        self.passed: set[tuple[str, str]] = set()
+        self.problems: list[str] = []
+        self.seconds: dict[str, float] = defaultdict(float)
+        for file in self.files:
+            for case in ElementTree.parse(file).iter("testcase"):
+                class_name, name = case.get("classname", ""), case.get("name", "")
+                self.seconds[class_name] += float(case.get("time") or 0)
+                if any(child.tag in ("skipped", "failure", "error") for child in case):
+                    self.problems.append(f"{class_name}: {name} was skipped or failed")
+                else:
+                    self.passed.add((class_name, re.split(r"\W", name)[0]))
+
+    def could_run(self, test: JavaTest) -> bool:
+        """Whether the class has a name that Surefire or Failsafe selects, and that plugin has run in its module."""
+        name = test.class_name.partition("$")[0]
+        module = str(test.file).partition("/src/test/java/")[0]
+        directory = f"/{module}/target/{'failsafe' if name.endswith('IT') else 'surefire'}-reports/"
+        return name.endswith(("Test", "IT")) and any(directory in str(file) for file in self.files)
+
+
+def check_java(files: list[Path], reports: Reports, only_long: bool) -> Iterator[str]:
+    run_by_name = {RECORDER, *re.findall(r"test=(\w+)", Path(".ci/release").read_text(encoding="utf-8"))}
+    for test in java_tests(f for f in files if f.suffix == ".java" and not f.is_relative_to(SAMPLE_PROJECTS)):
+        if test.file.stem in run_by_name:
+            continue
+        where = f"{test.file}: {test.method}"
+        if test.tags - TAGS:
+            yield f"{where} has the tags {sorted(test.tags)} (expected: full, long or none)"
+        elif ("long" in test.tags) == only_long:
+            if (test.class_name, test.method) not in reports.passed:
+                yield f"{where} did not run (expected: a class *Test or *IT that a stage selects)"
+        elif not only_long and not reports.could_run(test):
+            yield f"{where} would not run in .ci/release (expected: a class *Test or *IT in a module that runs them)"
+
+
+def check_other_languages(files: list[Path], reports: Reports) -> Iterator[str]:
+    specs = {Path("console/test", name) for name, _ in reports.passed}
+    for file in files:
+        # The stage `report` discovers the first kind, and check_scripts covers the second.
+        if file.match(".ci/test_*.py") or file.is_relative_to(CLIENTS):
+            continue
+        has_browser_test = file.is_relative_to("console/test") and re.search(rb"(?m)^\s*test\(", file.read_bytes())
+        if (has_browser_test or TEST_FILE_NAME.fullmatch(file.name)) and file not in specs:
+            yield f"{file} did not run (expected: console/test/*.spec.js, or a new stage that writes a report)"
+
+
+def check_scripts(files: list[Path], release_stages: list[str]) -> Iterator[str]:
+    """A script among the tests must be a stage, or other code must name it."""
+    texts = {
+        file: file.read_text(encoding="utf-8", errors="replace")
+        for file in files
+        if (file.parts[0] in ("tests", "jepsen-tests") and file.suffix != ".md")
+        or str(file) in (".ci/run", ".ci/release")
+    }
+    staged = {CLIENTS.parent / stage / "run" for stage in release_stages}
+    for file, text in texts.items():
+        if file.parts[0] == ".ci" or file in staged:
+            continue
+        if CLIENTS in file.parent.parents and not any(parent / "run" in staged for parent in file.parents):
+            yield f"{file} belongs to no stage (expected: a script {CLIENTS}/NAME/run)"
+        elif text.startswith("#!") or file.suffix == ".sh" or TEST_FILE_NAME.fullmatch(file.name):
+            name = file.name if file.suffix else f"{file.parent.name}/{file.name}"
+            mention = re.compile(re.escape(name) + r"(?![\w/-])")
+            if not any(mention.search(texts[other]) for other in texts if other != file):
+                yield f"{file} is run by no stage and no test"
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("directory", type=Path, help="the directory of the reports")
+    parser.add_argument("--long", action="store_true", help="check only that the long tier has run")
+    arguments = parser.parse_args()
+    reports = Reports(arguments.directory)
+    if not reports.files:
+        sys.exit(f"there are no test reports in {arguments.directory}; run the other stages first")
+    for name, seconds in sorted(reports.seconds.items(), key=lambda item: -item[1])[:20]:
+        print(f"{seconds:7.1f} s  {name}")
+
+    listing = subprocess.check_output(["git", "ls-files", "-z", "-co", "--exclude-standard"], text=True)
+    files = [file for file in map(Path, listing.split("\0")) if file.is_file()]
+    problems = [*reports.problems, *check_java(files, reports, arguments.long)]
+    if not arguments.long:
+        problems += check_other_languages(files, reports)
+        problems += check_scripts(files, subprocess.check_output([".ci/release", "--list"], text=True).splitlines())
+    if problems:
+        sys.exit("\n".join([*problems[:50], f"problems in total: {len(problems)}"]))
+    print("the whole long tier has run" if arguments.long else "every test has run, or belongs to .ci/release")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,141 @@
+"""Runs the scripts of this directory in small git repositories."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+
+class Checkout(unittest.TestCase):
+    """A repository with a copy of .ci and one client script."""
+
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(Path(__file__).parent, self.root / ".ci")
+        self.write(".gitignore", "target\n__pycache__\n")
+        self.write("tests/compat/clients/one/run", "#!/bin/sh\n")
+        self.shell("git init -q")
+
+    def write(self, name, text):
+        file = self.root / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text)
+        return file
+
+    def shell(self, command, exit_code=0):
+        # A git hook has variables that point to the real repository.
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+        environment["GIT_CONFIG_GLOBAL"] = os.devnull
+        result = subprocess.run(command, shell=True, cwd=self.root, env=environment, capture_output=True, text=True)
+        output = result.stdout + result.stderr
+        self.assertEqual(result.returncode, exit_code, output)
+        return output
+
+
+class ReportTest(Checkout):
+    """Tests the check that every test belongs to a script."""
+
+    CHECK = "python3 .ci/report.py target/ci"
+
+    def setUp(self):
+        super().setUp()
+        self.write(
+            "m/src/test/java/ATest.java",
+            """
+            abstract class Base { @Test void inherited() {} }
+            class ATest extends Base {
+                // @Test void comment() {}
+                String text = "@Test void string() {" + '"';
+                @ParameterizedTest @ValueSource(ints = {1}) void each(int i) {}
+                @Nested class Inner { @Test void nested() {} }
+                @Test @Tag("long") void soak() {}
+            }""",
+        )
+        self.write(
+            "target/ci/verify/m/target/surefire-reports/TEST-Another.xml",
+            """<testsuite><testcase classname="ATest" name="inherited"/>
+            <testcase classname="ATest" name="each(int)[1]"/>
+            <testcase classname="ATest$Inner" name="nested"/></testsuite>""",
+        )
+
+    def test_only_the_release_requires_long_tests(self):
+        self.shell(self.CHECK)
+        self.assertIn("soak did not run", self.shell(self.CHECK + " --long", 1))
+
+    def test_a_skipped_test_is_named(self):
+        self.write("target/ci/TEST-B.xml", '<testcase classname="B" name="b"><skipped/></testcase>')
+        self.assertIn("B: b was skipped", self.shell(self.CHECK, 1))
+
+    def test_each_forgotten_test_is_named(self):
+        forgotten = {
+            "m/src/test/java/TagTest.java": 'class TagTest { @Test @Tag("long") @Tag("slow") void a() {} }',
+            "m/src/test/java/Tests.java": "class Tests { @org.junit.jupiter.api.Test void a() {} }",
+            "m/src/test/java/Soak.java": '@Tag("long") class Soak { @Test void a() {} }',
+            "m/src/test/java/NoFailsafeIT.java": '@Tag("long") class NoFailsafeIT { @Test void a() {} }',
+            "m/src/test/java/Child.java": "class Child extends Base {}",
+            "m/src/test/java/Own.java": "@Test @interface Mine {} class Own { @Mine void a() {} }",
+            "unlisted/src/test/java/BTest.java": '@Tag("long") class BTest { @Test void a() {} }',
+            "console/test/misnamed.js": 'test("a", () => {});',
+            "console/src/misplaced.spec.js": "",
+            "clients/go/client_test.go": "",
+            "tests/compat/clients/two/main.py": "",
+            "tests/compat/clients/one/extra.sh": "",
+            "tests/e2e/run": "#!/bin/sh\n",
+        }
+        for name, text in forgotten.items():
+            self.write(name, text)
+        output = self.shell(self.CHECK, 1)
+        for name in forgotten:
+            self.assertIn(name, output)
+
+
+class ReleaseTest(Checkout):
+    """Tests how .ci/release resumes, with two quick stages in place of the real ones."""
+
+    def setUp(self):
+        super().setUp()
+        stages = """
+            stages=(first second)
+            need() { :; }
+            stage_first() { ${FIRST:-true}; echo first ran; }
+            stage_second() { echo second ran; }
+            """
+        script = self.root / ".ci/release"
+        before, call, after = script.read_text().partition('select_stages "$@"')
+        self.assertTrue(call)
+        script.write_text(before + stages + call + after)
+        self.commit()
+
+    def commit(self):
+        self.shell("git add . && git -c user.name=test -c user.email=test@example.com commit --allow-empty -m test")
+
+    def ran(self, command, exit_code=0):
+        return [line.split()[0] for line in self.shell(command, exit_code).splitlines() if line.endswith(" ran")]
+
+    def test_only_a_failed_stage_is_repeated_and_keeps_its_seed_and_log(self):
+        self.assertEqual(self.ran("FIRST=false .ci/release", 1), ["second"])
+        self.assertEqual(self.ran(".ci/release"), ["first"])
+        self.assertEqual(self.ran(".ci/release"), [])
+        failed, passed = self.shell("grep -o 'seed [0-9]*' target/release/*/first.log").splitlines()
+        self.assertEqual(failed, passed)
+
+    def test_a_named_stage_runs_again_and_can_lose_its_pass(self):
+        self.shell(".ci/release")
+        self.assertEqual(self.ran("FIRST=false .ci/release first", 1), [])
+        self.assertEqual(self.ran(".ci/release"), ["first"])
+
+    def test_a_new_commit_starts_again(self):
+        self.shell(".ci/release")
+        self.commit()
+        self.assertEqual(self.ran(".ci/release"), ["first", "second"])
+
+    def test_a_changed_checkout_earns_no_pass(self):
+        self.assertEqual(self.ran("FIRST='touch change' .ci/release", 1), ["first"])
+        self.assertEqual(self.ran(".ci/release", 1), [])
+        self.assertEqual(self.ran("rm change && .ci/release"), ["first", "second"])
+
+    def test_a_typo_lists_the_stages(self):
+        self.assertIn("first second", self.shell(".ci/release frist", 2))
+        self.assertIn("verify lint", self.shell(".ci/run lint verfy", 2))
