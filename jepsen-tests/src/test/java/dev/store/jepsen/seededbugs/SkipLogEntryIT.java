@@ -15,13 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual's steps for "Crash loop on a bad log entry", with nodes that are patched to crash on one key. */
-@Tag("long")
 @Timeout(1_800)
 class SkipLogEntryIT {
     private static final int FATAL = 70;

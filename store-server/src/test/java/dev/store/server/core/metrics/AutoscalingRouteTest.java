@@ -57,7 +57,7 @@ class AutoscalingRouteTest extends OneNode {
     }
 
     @Test
-    @Tag("long")
+    @Tag("full")
     void instancesBeyondOneResponseAreCounted() throws Exception {
         for (int i = 0; i < 100; i++) {
             Instance.Builder large = withQueue("2");

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +82,6 @@ class SecureClusterIT {
     }
 
     @Test
-    @Tag("long")
     void clusterCommandsWorkWhicheverContextIsSelected() {
         assertExitCode(
                 0,

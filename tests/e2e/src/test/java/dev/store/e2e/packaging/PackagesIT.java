@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +31,6 @@ class PackagesIT {
     Path directory;
 
     @Test
-    @Tag("long")
     void theTarballRunsReadOnlyAsAnOrdinaryUserOnARuntimeWithoutCompiler() {
         run("tarball.sh", distribution.tarball());
     }
@@ -43,7 +41,6 @@ class PackagesIT {
     }
 
     @Test
-    @Tag("long")
     void theStepsOfTheDockerfileGiveANodeThatRunsOnAReadOnlyRoot() {
         run("image.sh", distribution.tarball());
     }

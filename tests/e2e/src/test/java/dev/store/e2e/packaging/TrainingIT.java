@@ -7,7 +7,6 @@ import dev.store.harness.ExternalCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the launcher's training run, which creates the class data sharing (AppCDS) archive, does not touch the
  * user's data, although it runs in the environment of the user's node.
  */
-@Tag("long")
 @Timeout(600)
 class TrainingIT {
     @Test
