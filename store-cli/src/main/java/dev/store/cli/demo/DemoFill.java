@@ -77,8 +77,8 @@ final class DemoFill extends CallCommand {
             for (Instance instance : SampleServices.instances("payments")) {
                 LiveConfig subscription = store.config()
                         .follow()
-                        .entry(SampleEntries.FEES.path())
-                        .entry(SampleEntries.PROCESSOR.path())
+                        .entry("payments/fees.yaml")
+                        .entry("payments/processor.json")
                         .as(Identity.of(instance.getId())
                                 .address(instance.getAddress())
                                 .label("zone", instance.getZone()))

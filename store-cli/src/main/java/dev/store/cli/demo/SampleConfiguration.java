@@ -14,11 +14,37 @@ import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigType;
 import dev.store.cli.call.ConfigMethods;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Publishes and deletes the {@link SampleEntries}, with a schema and a canary release. */
+/** Publishes and deletes the sample entries, traffic policies and gateway, with a schema and a canary release. */
 final class SampleConfiguration {
+    /** A later version of an entry, which replaces one string of the version before it. */
+    record Edit(String author, String reason, String from, String to) {}
+
+    /** An entry, with its first version and the edits that follow. */
+    record Entry(
+            String path,
+            ConfigType type,
+            String author,
+            String description,
+            String content,
+            List<Edit> edits,
+            @Nullable String schema,
+            @Nullable Edit canary) {
+        ConfigKey key() {
+            int slash = path.indexOf('/');
+            return ConfigKey.newBuilder()
+                    .setGroup(path.substring(0, slash))
+                    .setName(path.substring(slash + 1))
+                    .build();
+        }
+    }
+
+    static final List<Entry> ENTRIES = SampleFiles.read("entries.yaml", Entry[].class);
+
     private SampleConfiguration() {}
 
     /** Publishes the entries that do not exist, so that a repeated run does not repeat their histories. */
@@ -33,34 +59,34 @@ final class SampleConfiguration {
                 .stream()
                 .map(ConfigEntry::getKey)
                 .toList();
-        for (SampleEntries.Entry entry : SampleEntries.ALL) {
+        for (Entry entry : ENTRIES) {
             if (!existing.contains(entry.key())) {
                 create(calls, entry);
             }
         }
     }
 
-    private static void create(SampleCalls calls, SampleEntries.Entry entry) {
+    private static void create(SampleCalls calls, Entry entry) {
         String content = entry.content();
         publish(calls, draft(entry, content), entry.author(), "First version");
-        for (SampleEntries.Edit edit : entry.edits()) {
+        for (Edit edit : entry.edits()) {
             content = content.replace(edit.from(), edit.to());
             publish(calls, draft(entry, content), edit.author(), edit.reason());
         }
-        if (entry.equals(SampleEntries.FEES)) {
+        if (entry.schema() != null) {
             calls.call(
                     ConfigMethods.setSchema(),
                     ConfigSetSchemaRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setGroup(entry.key().getGroup())
                             .setName(entry.key().getName())
-                            .setSchema(ByteString.copyFromUtf8(SampleEntries.FEES_SCHEMA))
+                            .setSchema(ByteString.copyFromUtf8(entry.schema()))
                             .setAuthor(entry.author())
                             .setComment("Reject fees above 10 percent")
                             .build());
         }
-        if (entry.equals(SampleEntries.PROCESSOR)) {
-            SampleEntries.Edit edit = SampleEntries.CANARY;
+        if (entry.canary() != null) {
+            Edit edit = entry.canary();
             calls.call(
                     ConfigMethods.startGray(),
                     ConfigStartGrayRequest.newBuilder()
@@ -73,7 +99,7 @@ final class SampleConfiguration {
         }
     }
 
-    private static ConfigDraft draft(SampleEntries.Entry entry, String content) {
+    private static ConfigDraft draft(Entry entry, String content) {
         return ConfigDraft.newBuilder()
                 .setKey(entry.key())
                 .setType(entry.type())
@@ -95,7 +121,7 @@ final class SampleConfiguration {
     }
 
     static void clear(SampleCalls calls) {
-        for (SampleEntries.Entry entry : SampleEntries.ALL) {
+        for (Entry entry : ENTRIES) {
             calls.callIgnoring(
                     ConfigMethods.abortGray(),
                     ConfigEndGrayRequest.newBuilder()
@@ -113,12 +139,16 @@ final class SampleConfiguration {
                             .build(),
                     ErrorCode.CONFIG_NOT_FOUND);
         }
+        ENTRIES.stream().filter(entry -> entry.schema() != null).forEach(entry -> deleteSchema(calls, entry.key()));
+    }
+
+    private static void deleteSchema(SampleCalls calls, ConfigKey key) {
         calls.callIgnoring(
                 ConfigMethods.deleteSchema(),
                 ConfigDeleteSchemaRequest.newBuilder()
                         .setNamespace(calls.namespace())
-                        .setGroup(SampleEntries.FEES.key().getGroup())
-                        .setName(SampleEntries.FEES.key().getName())
+                        .setGroup(key.getGroup())
+                        .setName(key.getName())
                         .build(),
                 ErrorCode.SCHEMA_NOT_FOUND);
     }

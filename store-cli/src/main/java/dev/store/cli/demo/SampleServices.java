@@ -17,6 +17,7 @@ import dev.store.cli.call.Methods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The sample services of a shop. Their instances are persistent and have only reported checks, so their health is
@@ -30,28 +31,11 @@ final class SampleServices {
     /** A service, with one instance for each item of {@code versions}. */
     private record Service(String name, String team, String protocol, int port, List<String> versions) {}
 
-    private record Failure(String check, HealthStatus status, String output) {}
+    private record Failure(String instance, String check, HealthStatus status, String output) {}
 
-    private static final List<Service> SERVICES = List.of(
-            new Service("storefront", "web", "http", 8080, List.of("5.12.0", "5.12.0", "5.12.0", "5.12.0")),
-            new Service("catalog", "web", "http", 8081, List.of("3.4.1", "3.4.1", "3.4.1", "3.4.0")),
-            new Service("cart", "checkout", "http", 8082, List.of("1.9.3", "1.9.3", "1.9.3")),
-            new Service("orders", "checkout", "grpc", 9090, List.of("4.0.2", "4.0.2", "4.0.2")),
-            new Service("payments", "payments", "http", 8443, List.of("2.7.0", "2.7.0", "2.7.0", "2.7.0", "2.8.0")),
-            new Service("fraud-check", "payments", "grpc", 9091, List.of("0.14.2", "0.14.2")),
-            new Service("inventory", "logistics", "grpc", 9092, List.of("2.2.5", "2.2.5", "2.2.5")),
-            new Service("notifications", "platform", "http", 8083, List.of("1.3.0", "1.3.0")));
-
-    private static final Map<String, Failure> FAILURES = Map.of(
-            "inventory-2",
-            new Failure(
-                    "database",
-                    HealthStatus.HEALTH_STATUS_CRITICAL,
-                    "connection to 198.51.100.200:5432 refused; 12 attempts failed"),
-            "payments-3",
-            new Failure("ready", HealthStatus.HEALTH_STATUS_WARNING, "card processor p99 is 840 ms (limit: 500 ms)"),
-            "notifications-1",
-            new Failure("ready", HealthStatus.HEALTH_STATUS_WARNING, "mail queue holds 4,210 messages (limit: 1,000)"));
+    private static final List<Service> SERVICES = SampleFiles.read("services.yaml", Service[].class);
+    private static final Map<String, Failure> FAILURES = SampleFiles.read("failures.yaml", Failure[].class).stream()
+            .collect(Collectors.toMap(Failure::instance, failure -> failure));
 
     private SampleServices() {}
 

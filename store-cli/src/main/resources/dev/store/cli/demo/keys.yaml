@@ -1,0 +1,26 @@
+# The keys of "store demo fill" that have no lease, in the order in which they are written.
+- {key: catalog/products/sku-1001, text: '{"name":"Espresso machine","cents":44900,"available":true}'}
+- {key: catalog/products/sku-1002, text: '{"name":"Coffee grinder","cents":12900,"available":true}'}
+- {key: catalog/products/sku-1003, text: '{"name":"Milk jug","cents":1900,"available":true}'}
+- {key: catalog/products/sku-1004, text: '{"name":"Filter papers","cents":450,"available":true}'}
+- {key: catalog/products/sku-1005, text: '{"name":"Kettle","cents":6900,"available":true}'}
+- {key: inventory/stock/north/sku-1001, text: '120'}
+- {key: inventory/stock/north/sku-1002, text: '155'}
+- {key: inventory/stock/north/sku-1003, text: '190'}
+- {key: inventory/stock/north/sku-1004, text: '225'}
+- {key: inventory/stock/north/sku-1005, text: '260'}
+- {key: inventory/stock/south/sku-1001, text: '80'}
+- {key: inventory/stock/south/sku-1002, text: '66'}
+- {key: inventory/stock/south/sku-1003, text: '52'}
+- {key: inventory/stock/south/sku-1004, text: '38'}
+- {key: inventory/stock/south/sku-1005, text: '24'}
+- {key: orders/next-number, text: '1048213'}
+- {key: orders/shards/0, text: '{"owner":"orders-1","database":"198.51.100.200"}'}
+- {key: orders/shards/1, text: '{"owner":"orders-2","database":"198.51.100.201"}'}
+- {key: orders/shards/2, text: '{"owner":"orders-3","database":"198.51.100.202"}'}
+- {key: payments/fraud/bloom-filter,
+   hex: '424c4d0100000100a41c00f3907e2b88c5d10046fe0a93b7215c8000e9347dd2086bff10c37a5e91'}
+- {key: payments/rates/GBP, text: '0.8412'}
+- {key: payments/rates/USD, text: '1.0874'}
+- {key: payments/settlement/last-batch, text: '{"batch":4182,"payments":12930,"state":"settled"}'}
+- {key: storefront/maintenance, text: 'off'}
