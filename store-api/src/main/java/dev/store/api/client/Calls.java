@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Internal;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -190,8 +191,15 @@ public final class Calls {
         private final ManagedChannel channel;
         private final ClientCall<Q, R> call;
         private final StreamListener<R> listener;
+
+        /** Whether a message has arrived. Used only by gRPC's callbacks, which run one at a time. */
         private boolean responded;
+
+        /** Set before the call is cancelled, because gRPC throws if a cancelled call is written to. */
+        @GuardedBy("this")
         private boolean ended;
+
+        /** Whether this client ended the call, so that its error says nothing about the member. */
         private volatile boolean canceled;
 
         OpenStream(Endpoint endpoint, MethodDescriptor<Q, R> method, StreamListener<R> listener) {
@@ -235,10 +243,10 @@ public final class Calls {
         }
 
         private void end(String why) {
-            call.cancel(why, null);
             synchronized (this) {
                 ended = true;
             }
+            call.cancel(why, null);
         }
 
         @Override

@@ -36,19 +36,33 @@ final class LeaseRenewer {
 
     private final ClientContext clientContext;
     private final SynchronizationContext context;
+
+    /** The leases that are neither closed nor lost, in the order in which they are renewed. */
     private final Set<RenewedLease> kept = new LinkedHashSet<>();
+
+    /** The messages without a response, on the current and the slow streams, oldest first. */
     private final List<Batch> inFlight = new ArrayList<>();
+
+    /** The stream for new messages, which is never among the slow ones; null until a renewal opens one. */
     private @Nullable KeepAliveStream stream;
+
     /** Streams that did not respond in time, but still may. */
     private final List<KeepAliveStream> slow = new ArrayList<>();
 
+    /** The member that the next stream avoids; null once a response has arrived. */
     private @Nullable Endpoint failed;
+
     /** Jitter factor of the hedging delay, so that the clients of a failed member do not all fail over at once. */
     private double jitter = nextJitter();
 
     private @Nullable StoreException lastFailure;
+
+    /** The timer of the next tick. */
     private Timer.@Nullable Task wake;
+
+    /** The end of the backoff; valid only while paused is set. */
     private long pausedUntilNanos;
+
     private boolean paused;
     private int failures;
     private boolean closed;

@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +25,20 @@ final class ListenerQueue implements Runnable {
     private final Executor executor;
     private final Consumer<WatchStream> returnCredit;
     private final Consumer<Throwable> broken;
+
+    @GuardedBy("this")
     private final Queue<Item> queue = new ArrayDeque<>();
+
+    /** Whether this queue is scheduled or running on the executor. It is true while there are items. */
+    @GuardedBy("this")
     private boolean running;
+
     /** Set when the listener has thrown. Only the final callback is still delivered. */
+    @GuardedBy("this")
     private boolean dropping;
 
+    /** Set when the final callback is queued. Nothing is added after it. */
+    @GuardedBy("this")
     private boolean ended;
 
     private final AtomicLong delivered = new AtomicLong();
@@ -111,6 +121,7 @@ final class ListenerQueue implements Runnable {
         return delivered.get();
     }
 
+    @GuardedBy("this")
     private List<WatchStream> credits() {
         List<WatchStream> credits = new ArrayList<>();
         for (Item item : queue) {

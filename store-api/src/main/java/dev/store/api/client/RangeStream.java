@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -30,16 +31,39 @@ final class RangeStream implements EntryStream {
     private final CallScope scope;
     private final Range range;
 
-    // All guarded by this; futures are completed without the lock.
+    /** The caller's pending request, or null. A chunk is requested only while there is one. */
+    @GuardedBy("this")
     private @Nullable Pull pull;
+
+    /** The current gRPC stream, or null. Callbacks of any other are ignored. */
+    @GuardedBy("this")
     private @Nullable Attempt attempt;
-    private @Nullable Endpoint failed;
+
+    /** The member that the next attempt avoids; null once a chunk has arrived. */
+    @GuardedBy("this")
+    private @Nullable Endpoint failedEndpoint;
+
+    /** The last delivered key, after which the next attempt resumes; empty before the first. */
+    @GuardedBy("this")
     private ByteString lastKey = ByteString.EMPTY;
+
+    /** The revision that all attempts read; 0 until the first chunk. */
+    @GuardedBy("this")
     private long revision;
-    private long given;
+
+    /** The entries of all attempts, which count against the range's limit. */
+    @GuardedBy("this")
+    private long deliveredEntries;
+
+    /** The failed attempts since the last chunk, for the backoff. */
+    @GuardedBy("this")
     private int failures;
+
+    @GuardedBy("this")
     private boolean ended;
+
     /** The error that closed the stream, if any. Every later call fails with it. */
+    @GuardedBy("this")
     private @Nullable StoreException failure;
 
     RangeStream(CallScope scope, Range range) {
@@ -82,8 +106,9 @@ final class RangeStream implements EntryStream {
         return newPull;
     }
 
+    @GuardedBy("this")
     private boolean exhausted() {
-        return range.getLimit() > 0 && given >= range.getLimit();
+        return range.getLimit() > 0 && deliveredEntries >= range.getLimit();
     }
 
     private void open() {
@@ -95,7 +120,7 @@ final class RangeStream implements EntryStream {
                 finish(null, new StoreException(ErrorCode.CANCELED, "client: closed (expected: open)"));
                 return;
             }
-            Attempt opened = new Attempt(scope.context.endpoints().pick(failed));
+            Attempt opened = new Attempt(scope.context.endpoints().pick(failedEndpoint));
             attempt = opened;
             // Hold the lock, so that the call cannot be cancelled between these steps.
             opened.call.start(opened, new Metadata());
@@ -105,6 +130,7 @@ final class RangeStream implements EntryStream {
         }
     }
 
+    @GuardedBy("this")
     private RangeRequest request() {
         Range.Builder rest = range.toBuilder();
         if (revision > 0) {
@@ -114,7 +140,7 @@ final class RangeStream implements EntryStream {
             rest.setKeys(Keys.after(lastKey, range.getKeys()));
         }
         if (range.getLimit() > 0) {
-            rest.setLimit(range.getLimit() - given);
+            rest.setLimit(range.getLimit() - deliveredEntries);
         }
         return RangeRequest.newBuilder()
                 .setNamespace(scope.namespace())
@@ -133,10 +159,10 @@ final class RangeStream implements EntryStream {
             revision = chunk.getHeader().getRevision();
             scope.revisionTracker.saw(revision);
             from.count += entries.size();
-            given += entries.size();
+            deliveredEntries += entries.size();
             from.total = chunk.hasTotal() ? chunk.getTotal() : from.total;
             failures = 0;
-            failed = null;
+            failedEndpoint = null;
             if (!entries.isEmpty()) {
                 lastKey = chunk.getEntries(chunk.getEntriesCount() - 1).getKey();
                 completed = pull;
@@ -154,6 +180,7 @@ final class RangeStream implements EntryStream {
 
     private void closed(Attempt from, Status status, Metadata trailers) {
         StoreException error;
+        long pauseNanos;
         synchronized (this) {
             if (from != attempt) {
                 return;
@@ -178,18 +205,20 @@ final class RangeStream implements EntryStream {
             }
             if (error.code() != ErrorCode.STREAM_EXPIRED) {
                 from.endpoint.failed(error.code(), from.channel);
-                failed = from.endpoint;
+                failedEndpoint = from.endpoint;
                 failures++;
             }
             if (pull == null) {
                 return; // Resumes when the caller requests more.
             }
             pull.last = error;
+            pauseNanos = BACKOFF.pauseNanos(failures);
         }
-        scope.context.timer().after(BACKOFF.pauseNanos(failures), this::open);
+        scope.context.timer().after(pauseNanos, this::open);
     }
 
-    /** Closes the stream and completes the pending request, outside the lock. */
+    /** Closes the stream and completes the pending request. */
+    @GuardedBy("this")
     private void finish(@Nullable List<Entry> entries, @Nullable StoreException error) {
         ended = true;
         // Record the error even if no request is pending, so that it is not mistaken for the end of the entries.
@@ -255,7 +284,7 @@ final class RangeStream implements EntryStream {
 
     /** A pending request for entries. */
     private static final class Pull extends CompletableFuture<List<Entry>> {
-        private Timer.@Nullable Task timeout;
+        private volatile Timer.@Nullable Task timeout;
         private @Nullable StoreException last;
 
         private void deliver(List<Entry> entries) {

@@ -22,12 +22,22 @@ final class ResumableWatch implements Watch {
     private final ListenerQueue delivery;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    /** The stream that carries this watch under watchId; null between streams and after the end. */
     private @Nullable WatchStream stream;
+
     private long watchId;
+
+    /** Whether onCreated was queued. A resumed watch does not repeat it. */
     private boolean created;
+
+    /** Whether onInterrupted was queued since a member last accepted the watch. */
     private boolean interrupted;
+
     private boolean slow;
+
+    /** Whether a progress request has no response yet, so that the next stream must repeat it. */
     private boolean progressRequested;
+
     private boolean ended;
 
     ResumableWatch(WatchPlan plan, WatchListener listener, WatchStreams streams) {

@@ -32,8 +32,13 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private final boolean dedicated;
     private final Map<Long, ResumableWatch> watches = new HashMap<>();
     private final ClientCall<WatchRequest, WatchResponse> call;
+
+    /** The responses whose credit has not been returned; at most WINDOW. */
     private int held;
+
+    /** Whether a check for a slow listener is scheduled. */
     private boolean checking;
+
     private boolean closed;
 
     WatchStream(WatchStreams streams, Endpoint endpoint, boolean dedicated) {

@@ -34,13 +34,27 @@ final class WatchStreams {
     private final ClientContext clientContext;
     private final SynchronizationContext context;
     private final Set<ResumableWatch> watches = new LinkedHashSet<>();
+
+    /** The streams that may take further watches. */
     private final List<WatchStream> shared = new ArrayList<>();
-    private @Nullable Endpoint failed;
+
+    /** The member that the next stream avoids; null once a response has arrived. */
+    private @Nullable Endpoint failedEndpoint;
+
     private long nextWatchId = 1;
+
+    /** The failures since the last response, for the backoff. */
     private int failures;
+
+    /** How many streams in a row could not connect. */
     private int unreachable;
+
+    /** Whether any stream has ever delivered a response. */
     private boolean served;
-    private long refusedNanos;
+
+    /** When the current series of stream failures began. */
+    private long firstFailureNanos;
+
     private boolean rebalanceScheduled;
     private boolean closed;
 
@@ -101,7 +115,7 @@ final class WatchStreams {
             rebalanceScheduled = true;
             scheduleRebalance();
         }
-        WatchStream stream = new WatchStream(this, clientContext.endpoints().pick(failed), dedicated);
+        WatchStream stream = new WatchStream(this, clientContext.endpoints().pick(failedEndpoint), dedicated);
         stream.open();
         return stream;
     }
@@ -137,10 +151,10 @@ final class WatchStreams {
     /** Records that a stream has delivered a response. */
     void alive(WatchStream stream) {
         served = true;
-        if (failures != 0 || failed != null) {
+        if (failures != 0 || failedEndpoint != null) {
             failures = 0;
             unreachable = 0;
-            failed = null;
+            failedEndpoint = null;
         }
         stream.endpoint().succeeded();
     }
@@ -152,15 +166,15 @@ final class WatchStreams {
             return;
         }
         stream.endpoint().failed(cause.code(), stream.channel());
-        failed = stream.endpoint();
+        failedEndpoint = stream.endpoint();
         if (failures++ == 0) {
-            refusedNanos = System.nanoTime();
+            firstFailureNanos = System.nanoTime();
         }
         unreachable = cause.code() == ErrorCode.UNREACHABLE ? unreachable + 1 : 0;
         boolean permanent =
                 switch (cause.code()) {
                     case UNIMPLEMENTED, INVALID_ARGUMENT, TOO_LARGE, RESULT_TOO_LARGE, PERMISSION_DENIED -> true;
-                    case UNAUTHENTICATED -> !served || System.nanoTime() - refusedNanos > NEW_TOKEN_NANOS;
+                    case UNAUTHENTICATED -> !served || System.nanoTime() - firstFailureNanos > NEW_TOKEN_NANOS;
                     case UNREACHABLE ->
                         clientContext.failFast()
                                 && unreachable >= clientContext.endpoints().size();
@@ -182,7 +196,7 @@ final class WatchStreams {
      */
     void attachLater(List<ResumableWatch> left) {
         if (failures < clientContext.endpoints().size()
-                && failed != null
+                && failedEndpoint != null
                 && clientContext.endpoints().size() > 1) {
             context.execute(() -> left.forEach(this::attach));
             return;
@@ -216,7 +230,7 @@ final class WatchStreams {
     void leave(ResumableWatch watch, WatchStream stream, StoreException cause) {
         shared.remove(stream);
         stream.endpoint().failed(cause.code(), stream.channel());
-        failed = stream.endpoint();
+        failedEndpoint = stream.endpoint();
         failures++;
         watch.detached(cause);
         attachLater(List.of(watch));

@@ -1,5 +1,6 @@
 package dev.store.api.configuration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
@@ -46,13 +47,31 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final @Nullable CacheWriter files;
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
-    // Guarded by this.
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private boolean running;
+    /** The tasks, which run one at a time and without the lock. The task that calls onClosed is the last one. */
+    @GuardedBy("this")
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
+    /** Whether a worker is scheduled or is running the tasks. There is at most one. */
+    @GuardedBy("this")
+    private boolean draining;
+
+    /** The stream for acknowledgements; null while one is being opened. It may have ended already. */
+    @GuardedBy("this")
     private Calls.@Nullable Stream<ConfigSubscribeRequest> stream;
-    private int streams;
+
+    /** The number of the current stream. Callbacks with another number are ignored. */
+    @GuardedBy("this")
+    private int generation;
+
+    /** The streams that have ended since the last message, for the backoff. */
+    @GuardedBy("this")
     private int failures;
+
+    /** Whether the stream was dropped because the queue was full. The worker reconnects once it is empty. */
+    @GuardedBy("this")
     private boolean overrun;
+
+    @GuardedBy("this")
     private boolean closed;
 
     // Only touched by the tasks, one at a time.
@@ -61,7 +80,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
     private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
 
-    private Runnable cancelMove = () -> {};
+    private Runnable cancelRebalance = () -> {};
     /** Whether entries that the cluster no longer has were removed from the cache. */
     private boolean swept;
 
@@ -101,13 +120,13 @@ public final class ConfigSubscriber implements AutoCloseable {
             }
             closed = true;
             open = stream;
-            waiting.clear();
+            tasks.clear();
         }
         if (open != null) {
             open.cancel();
         }
-        run(() -> {
-            cancelMove.run();
+        Runnable last = () -> {
+            cancelRebalance.run();
             notice(() -> listener.onClosed(cause));
             begun.completeExceptionally(
                     cause != null
@@ -116,7 +135,8 @@ public final class ConfigSubscriber implements AutoCloseable {
             while (files != null && files.writeSome()) {
                 // Flush the cache, so that the next start finds every delivered version.
             }
-        });
+        };
+        enqueue(last, true);
     }
 
     /** Runs an action on the listener's thread, after the pending changes. */
@@ -126,21 +146,19 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     /** Puts a task at the end of the queue. */
     private void enqueue(Runnable task) {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-        }
-        run(task);
+        enqueue(task, false);
     }
 
-    private void run(Runnable task) {
+    private void enqueue(Runnable task, boolean isLast) {
         synchronized (this) {
-            waiting.add(task);
-            if (running) {
+            if (closed && !isLast) {
                 return;
             }
-            running = true;
+            tasks.add(task);
+            if (draining) {
+                return;
+            }
+            draining = true;
         }
         try {
             calls.workers().execute(this::drain);
@@ -155,9 +173,9 @@ public final class ConfigSubscriber implements AutoCloseable {
             Runnable task;
             boolean again = false;
             synchronized (this) {
-                task = waiting.poll();
+                task = tasks.poll();
                 if (task == null) {
-                    running = false;
+                    draining = false;
                     again = overrun && !closed;
                     overrun = false;
                 }
@@ -209,15 +227,15 @@ public final class ConfigSubscriber implements AutoCloseable {
             if (closed) {
                 return;
             }
-            number = ++streams;
+            number = ++generation;
             before = stream;
             stream = null;
         }
         if (before != null) {
             before.cancel();
         }
-        cancelMove.run();
-        cancelMove = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
+        cancelRebalance.run();
+        cancelRebalance = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
         Calls.Stream<ConfigSubscribeRequest> opened =
                 calls.stream(ConfigGrpc.getSubscribeMethod(), new Incoming(number));
         opened.send(ConfigSubscribeRequest.newBuilder().setStart(start).build());
@@ -275,14 +293,14 @@ public final class ConfigSubscriber implements AutoCloseable {
         public void onMessage(ConfigSubscribeResponse message) {
             Calls.Stream<ConfigSubscribeRequest> tooMuch = null;
             synchronized (ConfigSubscriber.this) {
-                if (closed || number != streams || overrun) {
+                if (closed || number != generation || overrun) {
                     return;
                 }
                 failures = 0;
-                if (waiting.size() >= MAX_WAITING) {
+                if (tasks.size() >= MAX_WAITING) {
                     // A dropped message is sent again on the next stream, because its versions are not known yet.
                     overrun = true;
-                    streams++;
+                    generation++;
                     tooMuch = stream;
                 }
             }
@@ -299,7 +317,7 @@ public final class ConfigSubscriber implements AutoCloseable {
                     ? error
                     : new StoreException(ErrorCode.CONNECTION_LOST, "the member closed the stream");
             synchronized (ConfigSubscriber.this) {
-                if (closed || number != streams) {
+                if (closed || number != generation) {
                     return;
                 }
                 failures++;

@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.re2j.PatternSyntaxException;
 import dev.store.api.client.Calls;
 import dev.store.api.error.StoreException;
@@ -26,12 +27,31 @@ final class DestinationWatcher implements AutoCloseable {
     private final String service;
     private final Listener listener;
     private final PolicyWatch policies;
-    private final Map<String, WatchedService> followed = new HashMap<>();
-    private CallRouter wanted;
-    private CallRouter inForce;
+
+    /** The open watches, by service. The thread that removes one closes it. */
+    @GuardedBy("this")
+    private final Map<String, WatchedService> watched = new HashMap<>();
+
+    /** The router of the newest valid policy. It becomes active once its services are loaded. */
+    @GuardedBy("this")
+    private CallRouter pending;
+
+    /** The router that calls use. */
+    @GuardedBy("this")
+    private CallRouter active;
+
+    /** The last policy received. A network thread writes it, and a worker compiles it. */
     private volatile TrafficPolicy newest = TrafficPolicy.getDefaultInstance();
+
+    /** Whether the first policy or its absence is known, or the wait for it is over. */
+    @GuardedBy("this")
     private boolean policyKnown;
+
+    /** Whether the first notification still waits for the services that the policy leads to. */
+    @GuardedBy("this")
     private boolean awaitsTargets = true;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /** Receives change notifications. It is called on several threads, and may block. */
@@ -47,8 +67,8 @@ final class DestinationWatcher implements AutoCloseable {
         this.services = services;
         this.service = service;
         this.listener = listener;
-        this.wanted = CallRouter.none(service);
-        this.inForce = wanted;
+        this.pending = CallRouter.none(service);
+        this.active = pending;
         this.policies = new PolicyWatch(calls, service, policy -> {
             newest = policy;
             calls.workers().execute(() -> adoptNewestPolicy(false));
@@ -110,9 +130,9 @@ final class DestinationWatcher implements AutoCloseable {
                 return;
             }
             for (String name : names) {
-                if (!followed.containsKey(name)) {
+                if (!watched.containsKey(name)) {
                     WatchedService one = new WatchedService(name.equals(service));
-                    followed.put(name, one);
+                    watched.put(name, one);
                     begun.put(name, one);
                 }
             }
@@ -124,8 +144,8 @@ final class DestinationWatcher implements AutoCloseable {
     private void adoptNewestPolicy(boolean known) {
         CallRouter next;
         synchronized (this) {
-            next = newest.equals(wanted.policy()) ? wanted : compile(newest);
-            wanted = next;
+            next = newest.equals(pending.policy()) ? pending : compile(newest);
+            pending = next;
             policyKnown |= known;
         }
         follow(names(next));
@@ -136,11 +156,12 @@ final class DestinationWatcher implements AutoCloseable {
      * Compiles a policy. Keeps the previous one if a regular expression is invalid here, although a newer member
      * accepted it.
      */
+    @GuardedBy("this")
     private CallRouter compile(TrafficPolicy policy) {
         try {
             return new CallRouter(service, policy);
         } catch (PatternSyntaxException e) {
-            return wanted;
+            return pending;
         }
     }
 
@@ -156,8 +177,8 @@ final class DestinationWatcher implements AutoCloseable {
             if (closed || !policyKnown || state(service) == null) {
                 return;
             }
-            if (names(wanted).stream().allMatch(name -> state(name) != null)) {
-                inForce = wanted;
+            if (names(pending).stream().allMatch(name -> state(name) != null)) {
+                active = pending;
                 awaitsTargets = false;
             }
             if (awaitsTargets) {
@@ -171,11 +192,12 @@ final class DestinationWatcher implements AutoCloseable {
 
     /** Closes the watches of services that no route leads to anymore. */
     private void closeUnusedWatches() {
-        Map<String, WatchedService> gone = new HashMap<>(followed());
+        Map<String, WatchedService> gone;
         synchronized (this) {
-            gone.keySet().removeAll(names(wanted));
-            gone.keySet().removeAll(names(inForce));
-            followed.keySet().removeAll(gone.keySet());
+            gone = new HashMap<>(watched);
+            gone.keySet().removeAll(names(pending));
+            gone.keySet().removeAll(names(active));
+            watched.keySet().removeAll(gone.keySet());
         }
         end(gone);
     }
@@ -186,24 +208,20 @@ final class DestinationWatcher implements AutoCloseable {
         });
     }
 
-    private synchronized Map<String, WatchedService> followed() {
-        return Map.copyOf(followed);
-    }
-
     /** The router of the active policy. */
     synchronized CallRouter router() {
-        return inForce;
+        return active;
     }
 
     /** The state of a service; null until it has been loaded. */
     synchronized @Nullable ServiceState state(String name) {
-        WatchedService one = followed.get(name);
+        WatchedService one = watched.get(name);
         return one == null ? null : one.state;
     }
 
     /** The service's own policy. */
     synchronized ServicePolicy policy(String name) {
-        WatchedService one = followed.get(name);
+        WatchedService one = watched.get(name);
         return one == null ? ServicePolicy.getDefaultInstance() : Objects.requireNonNull(one.policy);
     }
 
@@ -212,8 +230,8 @@ final class DestinationWatcher implements AutoCloseable {
         Map<String, WatchedService> open;
         synchronized (this) {
             closed = true;
-            open = followed();
-            followed.clear();
+            open = Map.copyOf(watched);
+            watched.clear();
         }
         policies.close();
         end(open);

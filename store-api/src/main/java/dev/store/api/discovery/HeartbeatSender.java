@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
@@ -46,15 +47,41 @@ final class HeartbeatSender {
 
     private final Calls calls;
     private final Object lock = new Object();
+
+    /** The time of the next heartbeat of each registered instance. */
+    @GuardedBy("lock")
     private final Map<RegisteredInstance, Long> dueNanos = new LinkedHashMap<>();
+
+    /** The messages of the current stream that have no response yet. Responses arrive in this order. */
+    @GuardedBy("lock")
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
+
+    /** The current stream; null until the next heartbeat opens one. */
+    @GuardedBy("lock")
     private Calls.@Nullable Stream<HeartbeatRequest> stream;
-    private @Nullable Object current;
+
+    /** Identifies the current stream, so that late callbacks of earlier ones are ignored; null between streams. */
+    @GuardedBy("lock")
+    private @Nullable Object streamToken;
+
+    /** Cancels the timer of the next run. */
+    @GuardedBy("lock")
     private Runnable cancelWake = () -> {};
+
+    /** The end of the backoff. Nothing is sent before it. */
+    @GuardedBy("lock")
     private long pausedUntilNanos = System.nanoTime();
-    private long stayUntilNanos;
+
+    /** The time from which the stream is replaced, as soon as nothing is in flight. */
+    @GuardedBy("lock")
+    private long rebalanceAtNanos;
+
+    /** The streams that have ended since the last message, for the backoff. */
+    @GuardedBy("lock")
     private int failures;
+
     /** Jitter factor of the response timeout, so that the clients of a failed member do not all fail over at once. */
+    @GuardedBy("lock")
     private double jitter = nextJitter();
 
     HeartbeatSender(Calls calls) {
@@ -89,16 +116,16 @@ final class HeartbeatSender {
         synchronized (lock) {
             cancelWake.run();
             if (calls.closed() || dueNanos.isEmpty()) {
-                unused = leave();
+                unused = detachStream();
             } else {
                 long now = System.nanoTime();
                 Sent oldest = inFlight.peek();
                 if (oldest != null && now - oldest.atNanos > timeoutNanos()) {
-                    left = leave();
+                    left = detachStream();
                     retryFrom(now);
                 }
-                if (stream != null && inFlight.isEmpty() && now - stayUntilNanos >= 0) {
-                    unused = leave();
+                if (stream != null && inFlight.isEmpty() && now - rebalanceAtNanos >= 0) {
+                    unused = detachStream();
                 }
                 if (now - pausedUntilNanos >= 0) {
                     sendDue(now);
@@ -114,19 +141,21 @@ final class HeartbeatSender {
         }
     }
 
-    private Calls.@Nullable Stream<HeartbeatRequest> leave() {
+    @GuardedBy("lock")
+    private Calls.@Nullable Stream<HeartbeatRequest> detachStream() {
         Calls.Stream<HeartbeatRequest> open = stream;
         stream = null;
-        current = null;
-        inFlight.forEach(sent -> sent.instances.forEach(this::dueNow));
+        streamToken = null;
+        for (Sent sent : inFlight) {
+            for (RegisteredInstance instance : sent.instances) {
+                dueNanos.replace(instance, System.nanoTime());
+            }
+        }
         inFlight.clear();
         return open;
     }
 
-    private void dueNow(RegisteredInstance instance) {
-        dueNanos.computeIfPresent(instance, (key, due) -> System.nanoTime());
-    }
-
+    @GuardedBy("lock")
     private void sendDue(long now) {
         List<RegisteredInstance> due = new ArrayList<>();
         boolean any = false;
@@ -145,6 +174,7 @@ final class HeartbeatSender {
         }
     }
 
+    @GuardedBy("lock")
     private void send(List<RegisteredInstance> instances, long now) {
         HeartbeatRequest.Builder request = HeartbeatRequest.newBuilder().setNamespace(calls.namespace());
         for (RegisteredInstance instance : instances) {
@@ -154,7 +184,7 @@ final class HeartbeatSender {
         Calls.Stream<HeartbeatRequest> open = stream;
         if (open == null) {
             Object token = new Object();
-            current = token;
+            streamToken = token;
             open = calls.stream(DiscoveryGrpc.getHeartbeatStreamMethod(), new Calls.StreamListener<>() {
                 @Override
                 public void onMessage(HeartbeatResponse response) {
@@ -167,7 +197,7 @@ final class HeartbeatSender {
                 }
             });
             stream = open;
-            stayUntilNanos = now + REBALANCE_INTERVAL.pauseNanos(0);
+            rebalanceAtNanos = now + REBALANCE_INTERVAL.pauseNanos(0);
         }
         inFlight.add(new Sent(List.copyOf(instances), now));
         open.send(request.build());
@@ -176,7 +206,7 @@ final class HeartbeatSender {
     private void onResponse(Object token, HeartbeatResponse response) {
         List<RegisteredInstance> forgotten = new ArrayList<>();
         synchronized (lock) {
-            Sent sent = token == current ? inFlight.poll() : null;
+            Sent sent = token == streamToken ? inFlight.poll() : null;
             if (sent == null || sent.instances.size() != response.getOutcomesCount()) {
                 return;
             }
@@ -198,20 +228,22 @@ final class HeartbeatSender {
 
     private void ended(Object token) {
         synchronized (lock) {
-            if (token != current) {
+            if (token != streamToken) {
                 return;
             }
-            var unused = leave();
+            var unused = detachStream();
             retryFrom(System.nanoTime());
         }
         beat();
     }
 
+    @GuardedBy("lock")
     private void retryFrom(long now) {
         jitter = nextJitter();
         pausedUntilNanos = now + BACKOFF.pauseNanos(++failures);
     }
 
+    @GuardedBy("lock")
     private long waitNanos(long now) {
         long wait = LONGEST_WAIT_MS * 1_000_000;
         for (long due : dueNanos.values()) {
@@ -229,6 +261,7 @@ final class HeartbeatSender {
      * The response timeout: a bounded fraction of the shortest TTL. A heartbeat counts even if the client stops waiting
      * for it.
      */
+    @GuardedBy("lock")
     private long timeoutNanos() {
         long timeout = LONGEST_WAIT_MS;
         for (RegisteredInstance instance : dueNanos.keySet()) {

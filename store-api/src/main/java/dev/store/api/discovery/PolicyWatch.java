@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
@@ -31,16 +32,39 @@ final class PolicyWatch implements AutoCloseable {
     private final Consumer<TrafficPolicy> listener;
     private final CompletableFuture<Void> known = new CompletableFuture<>();
 
+    /** The stream to cancel on close; it may have ended already. */
+    @GuardedBy("this")
     private Calls.@Nullable Stream<TrafficWatchRequest> stream;
-    private @Nullable Object current;
-    private Runnable cancelRetry = () -> {};
-    private boolean closed;
-    private int failures;
-    private TrafficPolicy last = TrafficPolicy.getDefaultInstance();
-    private long revision;
-    /** The policy received on the current stream, which applies only after the end-of-snapshot marker. */
-    private TrafficPolicy arriving = TrafficPolicy.getDefaultInstance();
 
+    /** Identifies the current stream, so that late callbacks of earlier ones are ignored; null between streams. */
+    @GuardedBy("this")
+    private @Nullable Object streamToken;
+
+    /** Cancels the timer that opens the next stream. */
+    @GuardedBy("this")
+    private Runnable cancelRetry = () -> {};
+
+    @GuardedBy("this")
+    private boolean closed;
+
+    /** The streams that have ended since the last message, for the backoff. */
+    @GuardedBy("this")
+    private int failures;
+
+    /** The policy that the listener has. */
+    @GuardedBy("this")
+    private TrafficPolicy delivered = TrafficPolicy.getDefaultInstance();
+
+    /** The revision at which the delivered policy was last confirmed. It never falls. */
+    @GuardedBy("this")
+    private long revision;
+
+    /** The policy received on the current stream, which applies only after the end-of-snapshot marker. */
+    @GuardedBy("this")
+    private TrafficPolicy received = TrafficPolicy.getDefaultInstance();
+
+    /** Whether the current stream has sent its end-of-snapshot marker. */
+    @GuardedBy("this")
     private boolean snapshotComplete;
 
     /**
@@ -70,8 +94,8 @@ final class PolicyWatch implements AutoCloseable {
             return;
         }
         Object token = new Object();
-        current = token;
-        arriving = TrafficPolicy.getDefaultInstance();
+        streamToken = token;
+        received = TrafficPolicy.getDefaultInstance();
         snapshotComplete = false;
         Calls.Stream<TrafficWatchRequest> opened =
                 calls.stream(TrafficGrpc.getWatchMethod(), new Calls.StreamListener<TrafficWatchResponse>() {
@@ -96,13 +120,13 @@ final class PolicyWatch implements AutoCloseable {
 
     /** Applies policies in revision order, even across streams, so that a replaced policy never comes back. */
     private synchronized void received(Object token, TrafficWatchResponse message) {
-        if (token != current) {
+        if (token != streamToken) {
             return;
         }
         failures = 0;
         for (TrafficVersion version : message.getPoliciesList()) {
             if (version.getPolicy().getService().equals(service)) {
-                arriving = version.getDeleted()
+                received = version.getDeleted()
                         ? TrafficPolicy.getDefaultInstance()
                         : version.hasResolved() ? version.getResolved() : version.getPolicy();
             }
@@ -111,9 +135,9 @@ final class PolicyWatch implements AutoCloseable {
         long reached = message.getHeader().getRevision();
         if (snapshotComplete && reached >= revision) {
             revision = reached;
-            if (!arriving.equals(last)) {
-                last = arriving;
-                listener.accept(arriving);
+            if (!received.equals(delivered)) {
+                delivered = received;
+                listener.accept(received);
             }
         }
         if (snapshotComplete) {
@@ -122,10 +146,10 @@ final class PolicyWatch implements AutoCloseable {
     }
 
     private synchronized void ended(Object token, @Nullable StoreException error) {
-        if (token != current || closed) {
+        if (token != streamToken || closed) {
             return;
         }
-        current = null;
+        streamToken = null;
         stream = null;
         ErrorCode code = error == null ? ErrorCode.CONNECTION_LOST : error.code();
         Duration pause =
@@ -145,7 +169,7 @@ final class PolicyWatch implements AutoCloseable {
         Calls.Stream<TrafficWatchRequest> open;
         synchronized (this) {
             closed = true;
-            current = null;
+            streamToken = null;
             open = stream;
             stream = null;
             cancelRetry.run();

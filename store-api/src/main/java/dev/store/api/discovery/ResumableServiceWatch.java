@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.error.StoreException;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A service watch that resumes after failures. Each new stream starts with the full state, and the listener gets only
  * the differences from what it has seen. A new stream requests a state at least as new as that of the previous one.
+ *
+ * <p>Network threads update the state under the lock. One worker at a time calls the listener, without the lock. Changes
+ * that arrive meanwhile are merged into one update for each service.
  */
 final class ResumableServiceWatch implements ServiceWatch {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
@@ -53,21 +57,68 @@ final class ResumableServiceWatch implements ServiceWatch {
     private final @Nullable ServiceCacheFile file;
     private final Object lock = new Object();
 
-    private Map<String, ReceivedService> known = new HashMap<>();
-    private @Nullable Map<String, ReceivedService> arriving;
+    /** The last complete snapshot with all later changes, by service name. It is never a partial snapshot. */
+    @GuardedBy("lock")
+    private Map<String, ReceivedService> services = new HashMap<>();
+
+    /** The part of a new stream's snapshot that has arrived; null once it is complete and has replaced services. */
+    @GuardedBy("lock")
+    private @Nullable Map<String, ReceivedService> pendingSnapshot;
+
+    /** The last state of each existing service that was handed to the listener. Updates are relative to it. */
+    @GuardedBy("lock")
     private final Map<String, ServiceState> delivered = new HashMap<>();
+
+    /** Includes every service whose state differs from the delivered one. */
+    @GuardedBy("lock")
     private final Set<String> dirty = new LinkedHashSet<>();
-    private final List<Runnable> notices = new ArrayList<>();
+
+    /** Calls of onComplete and onInterrupted, which run after the updates of the dirty services. */
+    @GuardedBy("lock")
+    private final List<Runnable> pendingCallbacks = new ArrayList<>();
+
+    /** The stream to cancel on a reconnect or on close; it may have ended already. */
+    @GuardedBy("lock")
     private Calls.@Nullable Stream<WatchServicesRequest> stream;
-    private @Nullable Object current;
+
+    /** Identifies the current stream, so that late callbacks of earlier ones are ignored; null between streams. */
+    @GuardedBy("lock")
+    private @Nullable Object streamToken;
+
+    /** Cancels the timer that opens the next stream. */
+    @GuardedBy("lock")
     private Runnable cancelRetry = () -> {};
-    private Runnable cancelMove = () -> {};
-    private boolean moving;
+
+    /** Cancels the timer of the periodic reconnect. */
+    @GuardedBy("lock")
+    private Runnable cancelRebalance = () -> {};
+
+    /** Whether this watch has cancelled the stream itself, so that its end is no interruption. */
+    @GuardedBy("lock")
+    private boolean rebalancing;
+
+    /** The revision of services. The next stream must reach it, unless it is from the cache. */
+    @GuardedBy("lock")
     private long revision;
-    private boolean live;
-    private boolean stale;
+
+    /** Whether a member has ever sent a complete snapshot. From then on, the cache is not read. */
+    @GuardedBy("lock")
+    private boolean snapshotReceived;
+
+    /** Whether services is from the cache file. It is never true together with snapshotReceived. */
+    @GuardedBy("lock")
+    private boolean fromCache;
+
+    /** The streams that have ended since the last message, for the backoff. */
+    @GuardedBy("lock")
     private int failures;
+
+    /** Whether a worker is scheduled or is calling the listener. There is at most one. */
+    @GuardedBy("lock")
     private boolean delivering;
+
+    /** Once set, no stream is opened, and pending callbacks are dropped. */
+    @GuardedBy("lock")
     private boolean closed;
 
     ResumableServiceWatch(
@@ -80,7 +131,7 @@ final class ResumableServiceWatch implements ServiceWatch {
 
     ResumableServiceWatch start() {
         if (file != null) {
-            calls.after(CACHE_FALLBACK_DELAY, () -> calls.workers().execute(this::showLastKnown));
+            calls.after(CACHE_FALLBACK_DELAY, () -> calls.workers().execute(this::fallBackToCache));
         }
         open();
         return this;
@@ -92,11 +143,11 @@ final class ResumableServiceWatch implements ServiceWatch {
             if (closed || calls.closed()) {
                 return;
             }
-            arriving = new HashMap<>();
-            current = token;
-            moving = false;
-            cancelMove.run();
-            cancelMove = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
+            pendingSnapshot = new HashMap<>();
+            streamToken = token;
+            rebalancing = false;
+            cancelRebalance.run();
+            cancelRebalance = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
             Calls.Stream<WatchServicesRequest> opened = calls.stream(
                     DiscoveryGrpc.getWatchServicesMethod(), new Calls.StreamListener<WatchServicesResponse>() {
                         @Override
@@ -113,7 +164,7 @@ final class ResumableServiceWatch implements ServiceWatch {
             opened.send(request.toBuilder()
                     .setNamespace(calls.namespace())
                     // Never go back behind a revision that this client has seen.
-                    .setAtLeastRevision(Math.max(calls.seen(), stale ? 0 : revision))
+                    .setAtLeastRevision(Math.max(calls.seen(), fromCache ? 0 : revision))
                     .build());
             opened.halfClose();
         }
@@ -124,7 +175,7 @@ final class ResumableServiceWatch implements ServiceWatch {
         Calls.Stream<WatchServicesRequest> open;
         synchronized (lock) {
             open = closed ? null : stream;
-            moving = open != null;
+            rebalancing = open != null;
         }
         if (open != null) {
             open.cancel();
@@ -133,36 +184,36 @@ final class ResumableServiceWatch implements ServiceWatch {
 
     private void received(Object token, WatchServicesResponse message) {
         synchronized (lock) {
-            if (token != current) {
+            if (token != streamToken) {
                 return;
             }
-            Map<String, ReceivedService> into = arriving == null ? known : arriving;
-            Set<String> touched = take(into, message);
+            Map<String, ReceivedService> into = pendingSnapshot == null ? services : pendingSnapshot;
+            Set<String> touched = applyTo(into, message);
             failures = 0;
-            if (arriving == null) {
+            if (pendingSnapshot == null) {
                 dirty.addAll(touched);
                 revision = Math.max(revision, message.getRevision());
             } else if (message.getComplete()) {
-                dirty.addAll(known.keySet());
-                dirty.addAll(arriving.keySet());
+                dirty.addAll(services.keySet());
+                dirty.addAll(pendingSnapshot.keySet());
                 dirty.addAll(delivered.keySet());
                 if (request.hasService()) {
                     dirty.add(request.getService());
                 }
-                known = arriving;
-                arriving = null;
-                live = true;
-                stale = false;
+                services = pendingSnapshot;
+                pendingSnapshot = null;
+                snapshotReceived = true;
+                fromCache = false;
                 revision = message.getRevision();
                 long shown = revision;
-                notices.add(() -> listener.onComplete(shown));
+                pendingCallbacks.add(() -> listener.onComplete(shown));
             }
         }
         calls.saw(message.getRevision());
         deliver();
     }
 
-    private static Set<String> take(Map<String, ReceivedService> into, WatchServicesResponse message) {
+    private static Set<String> applyTo(Map<String, ReceivedService> into, WatchServicesResponse message) {
         Set<String> touched = new LinkedHashSet<>();
         for (InstanceState state : message.getInstancesList()) {
             ServiceInstance instance = new ServiceInstance(state);
@@ -191,28 +242,28 @@ final class ResumableServiceWatch implements ServiceWatch {
 
     private void ended(Object token, @Nullable StoreException error) {
         synchronized (lock) {
-            if (token != current || closed) {
+            if (token != streamToken || closed) {
                 return;
             }
             stream = null;
-            current = null;
+            streamToken = null;
             Duration pause = BACKOFF.pause(++failures);
-            if (error != null && !moving) {
-                notices.add(() -> listener.onInterrupted(error));
+            if (error != null && !rebalancing) {
+                pendingCallbacks.add(() -> listener.onInterrupted(error));
             }
             cancelRetry = calls.after(pause, this::open);
         }
         if (file != null) {
-            calls.workers().execute(this::showLastKnown);
+            calls.workers().execute(this::fallBackToCache);
         }
         deliver();
     }
 
     /** If no member has responded yet, delivers the state that was cached by the previous run. */
-    private void showLastKnown() {
+    private void fallBackToCache() {
         ServiceCacheFile from = file;
         synchronized (lock) {
-            if (from == null || live || stale || closed) {
+            if (from == null || snapshotReceived || fromCache || closed) {
                 return;
             }
         }
@@ -221,19 +272,19 @@ final class ResumableServiceWatch implements ServiceWatch {
             return;
         }
         synchronized (lock) {
-            if (live || stale || closed) {
+            if (snapshotReceived || fromCache || closed) {
                 return;
             }
-            stale = true;
+            fromCache = true;
             revision = saved.getRevision();
-            dirty.addAll(take(known, saved));
+            dirty.addAll(applyTo(services, saved));
         }
         deliver();
     }
 
     private void deliver() {
         synchronized (lock) {
-            if (delivering || closed || (dirty.isEmpty() && notices.isEmpty())) {
+            if (delivering || closed || (dirty.isEmpty() && pendingCallbacks.isEmpty())) {
                 return;
             }
             delivering = true;
@@ -250,7 +301,7 @@ final class ResumableServiceWatch implements ServiceWatch {
         while (true) {
             List<Runnable> due = new ArrayList<>();
             synchronized (lock) {
-                if (closed || (dirty.isEmpty() && notices.isEmpty())) {
+                if (closed || (dirty.isEmpty() && pendingCallbacks.isEmpty())) {
                     delivering = false;
                     return;
                 }
@@ -261,8 +312,8 @@ final class ResumableServiceWatch implements ServiceWatch {
                     }
                 }
                 dirty.clear();
-                due.addAll(notices);
-                notices.clear();
+                due.addAll(pendingCallbacks);
+                pendingCallbacks.clear();
             }
             for (Runnable call : due) {
                 synchronized (lock) {
@@ -288,8 +339,9 @@ final class ResumableServiceWatch implements ServiceWatch {
         listener.onUpdate(update);
     }
 
+    @GuardedBy("lock")
     private ServiceListener.@Nullable Update update(String name) {
-        ReceivedService service = known.get(name);
+        ReceivedService service = services.get(name);
         ServiceSummary summary = service == null ? null : service.summary;
         List<ServiceInstance> instances = service == null ? List.of() : new ArrayList<>(service.instances.values());
         ServiceState state = new ServiceState(
@@ -298,7 +350,7 @@ final class ResumableServiceWatch implements ServiceWatch {
                 service != null,
                 instances,
                 summary != null && summary.getProtected(),
-                stale,
+                fromCache,
                 summary == null ? 0 : summary.getLastChangeRevision());
         ServiceState before = delivered.get(name);
         if (before != null && same(before, state)) {
@@ -337,7 +389,7 @@ final class ResumableServiceWatch implements ServiceWatch {
     /** The policy of a service; the default one if none was set. */
     ServicePolicy policy(String name) {
         synchronized (lock) {
-            ReceivedService service = known.get(name);
+            ReceivedService service = services.get(name);
             ServiceSummary summary = service == null ? null : service.summary;
             return summary == null ? ServicePolicy.getDefaultInstance() : summary.getPolicy();
         }
@@ -348,11 +400,11 @@ final class ResumableServiceWatch implements ServiceWatch {
         Calls.Stream<WatchServicesRequest> open;
         synchronized (lock) {
             closed = true;
-            current = null;
+            streamToken = null;
             open = stream;
             stream = null;
             cancelRetry.run();
-            cancelMove.run();
+            cancelRebalance.run();
         }
         if (open != null) {
             open.cancel();

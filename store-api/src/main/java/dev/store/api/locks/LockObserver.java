@@ -1,5 +1,6 @@
 package dev.store.api.locks;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.error.StoreException;
@@ -25,14 +26,34 @@ final class LockObserver implements Observation {
     private final String name;
     private final Consumer<Optional<Holder>> listener;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile Calls.@Nullable Stream<ObserveLockRequest> stream;
-    private volatile Runnable cancelMove = () -> {};
+
+    /** The stream to cancel on close; it may have ended already. */
+    @GuardedBy("this")
+    private Calls.@Nullable Stream<ObserveLockRequest> stream;
+
+    /** Cancels the timer of the periodic reconnect. */
+    @GuardedBy("this")
+    private Runnable cancelRebalance = () -> {};
+
+    /** The listener of the current stream; null between streams. */
+    @GuardedBy("this")
+    private @Nullable Listener streamToken;
+
+    /** The streams that have ended since the last message, for the backoff. */
+    @GuardedBy("this")
     private int failures;
 
-    // Guarded by this.
-    private Optional<Holder> present = Optional.empty();
-    private boolean news;
-    private boolean telling;
+    /** The holder in the newest message. */
+    @GuardedBy("this")
+    private Optional<Holder> latest = Optional.empty();
+
+    /** Whether a message has arrived since the worker last read the holder. */
+    @GuardedBy("this")
+    private boolean dirty;
+
+    /** Whether a worker is scheduled or is calling the listener. There is at most one. */
+    @GuardedBy("this")
+    private boolean delivering;
 
     // Used by one notifying thread at a time.
     private boolean notified;
@@ -53,28 +74,37 @@ final class LockObserver implements Observation {
         if (ended.isDone()) {
             return;
         }
-        Calls.Stream<ObserveLockRequest> opened = calls.stream(LocksGrpc.getObserveLockMethod(), new Listener());
-        stream = opened;
+        Listener token = new Listener();
+        synchronized (this) {
+            streamToken = token;
+        }
+        Calls.Stream<ObserveLockRequest> opened = calls.stream(LocksGrpc.getObserveLockMethod(), token);
         opened.send(ObserveLockRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .setName(name)
                 .build());
         opened.halfClose();
-        cancelMove = calls.after(REBALANCE_INTERVAL.pause(0), opened::cancel);
-        if (ended.isDone()) {
-            opened.cancel();
+        synchronized (this) {
+            // The stream may have failed by now, and must not overwrite its successor.
+            if (streamToken == token && !ended.isDone()) {
+                stream = opened;
+                cancelRebalance = calls.after(REBALANCE_INTERVAL.pause(0), opened::cancel);
+                return;
+            }
         }
+        opened.cancel();
     }
 
     /** Notifies the listener on a thread that it may block. While it blocks, only the latest state is kept. */
     private void arrived(Optional<Holder> holder) {
         synchronized (this) {
-            present = holder;
-            news = true;
-            if (telling) {
+            failures = 0;
+            latest = holder;
+            dirty = true;
+            if (delivering) {
                 return;
             }
-            telling = true;
+            delivering = true;
         }
         try {
             calls.workers().execute(this::notifyListener);
@@ -87,12 +117,12 @@ final class LockObserver implements Observation {
         while (true) {
             Optional<Holder> holder;
             synchronized (this) {
-                if (!news || ended.isDone()) {
-                    telling = false;
+                if (!dirty || ended.isDone()) {
+                    delivering = false;
                     return;
                 }
-                news = false;
-                holder = present;
+                dirty = false;
+                holder = latest;
             }
             // After a reconnection, the current state is sent again.
             if (!notified || !Objects.equals(holder.orElse(null), lastNotified)) {
@@ -111,14 +141,18 @@ final class LockObserver implements Observation {
     private final class Listener implements Calls.StreamListener<ObserveLockResponse> {
         @Override
         public void onMessage(ObserveLockResponse message) {
-            failures = 0;
             calls.saw(message.getHeader().getRevision());
             arrived(message.hasHolder() ? Optional.of(Holder.of(message.getHolder())) : Optional.empty());
         }
 
         @Override
         public void onEnd(@Nullable StoreException error) {
-            cancelMove.run();
+            Duration pause;
+            synchronized (LockObserver.this) {
+                streamToken = null;
+                cancelRebalance.run();
+                pause = BACKOFF.pause(++failures);
+            }
             if (ended.isDone()) {
                 return;
             }
@@ -127,7 +161,7 @@ final class LockObserver implements Observation {
                         error != null ? error : new IllegalStateException("client: closed (expected: open)"));
                 return;
             }
-            var unused = calls.after(BACKOFF.pause(++failures), LockObserver.this::open);
+            var unused = calls.after(pause, LockObserver.this::open);
         }
     }
 
@@ -139,8 +173,11 @@ final class LockObserver implements Observation {
     @Override
     public void close() {
         ended.complete(null);
-        cancelMove.run();
-        Calls.Stream<ObserveLockRequest> open = stream;
+        Calls.Stream<ObserveLockRequest> open;
+        synchronized (this) {
+            cancelRebalance.run();
+            open = stream;
+        }
         if (open != null) {
             open.cancel();
         }

@@ -1,5 +1,6 @@
 package dev.store.api.locks;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
@@ -26,8 +27,16 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     private final MethodDescriptor<Q, R> method;
     private final LongFunction<Q> request;
     private final long waitEndsNanos;
+
+    /** The attempt in flight, or null. The thread that clears it decides what follows. */
+    @GuardedBy("this")
     private @Nullable Attempt current;
-    private Runnable stopClock = () -> {};
+
+    /** Cancels the timer that detects an unresponsive member. */
+    @GuardedBy("this")
+    private Runnable cancelTimeout = () -> {};
+
+    @GuardedBy("this")
     private int attempts;
 
     /**
@@ -48,7 +57,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
 
     /** Starts after another future completes. The call still times out if that never happens. */
     LongPollCall<Q, R> startAfter(CompletableFuture<Void> other) {
-        setClock(leftNanos() + RESPONSE_GRACE.toNanos());
+        scheduleTimeout(leftNanos() + RESPONSE_GRACE.toNanos());
         var unused = whenComplete((response, failure) -> end());
         var unusedToo = other.whenComplete((done, failure) -> attempt());
         return this;
@@ -63,9 +72,9 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
         return Math.max(0, waitEndsNanos - System.nanoTime());
     }
 
-    private synchronized void setClock(long nanos) {
+    private synchronized void scheduleTimeout(long nanos) {
         if (!isDone() && !calls.closed()) {
-            stopClock = calls.after(Duration.ofNanos(nanos), this::overdue);
+            cancelTimeout = calls.after(Duration.ofNanos(nanos), this::overdue);
         }
     }
 
@@ -84,7 +93,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
             return;
         }
         Attempt hung = takeCurrent();
-        setClock(RESPONSE_GRACE.toNanos());
+        scheduleTimeout(RESPONSE_GRACE.toNanos());
         if (hung != null) {
             hung.leave();
             attempt();
@@ -122,7 +131,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
 
     private void end() {
         synchronized (this) {
-            stopClock.run();
+            cancelTimeout.run();
         }
         Attempt open = takeCurrent();
         if (open != null) {
@@ -165,7 +174,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
             if (error == null && message != null) {
                 calls.completions().execute(() -> complete(message));
             } else if (error != null && again(error)) {
-                var unused = calls.after(BACKOFF.pause(attempts), LongPollCall.this::attempt);
+                var unused = calls.after(BACKOFF.pause(attempts()), LongPollCall.this::attempt);
             } else {
                 fail(error != null ? error : new StoreException(ErrorCode.INTERNAL, "response: none (expected: one)"));
             }

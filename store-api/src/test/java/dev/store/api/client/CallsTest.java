@@ -1,0 +1,82 @@
+package dev.store.api.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.WatchGrpc;
+import dev.store.api.v1.WatchRequest;
+import dev.store.api.v1.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the streams of {@link Calls}. */
+class CallsTest {
+    private final List<String> operations = new ArrayList<>();
+    private Runnable duringCancel = () -> {};
+
+    /** gRPC throws on such a write, which would close a subscription for good. */
+    @Test
+    void aWriteThatRacesWithTheCancellationIsDropped() {
+        ChannelFactory channels =
+                new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart(), null, new Recorder());
+        ClientContext context = new ClientContext(new Endpoints(List.of("127.0.0.1:1"), channels, false), false, null);
+        try (StoreClient client = new StoreClient(new CallScope(context, CallSettings.DEFAULT))) {
+            Calls.Stream<WatchRequest> stream =
+                    client.calls().stream(WatchGrpc.getWatchMethod(), new Calls.StreamListener<>() {
+                        @Override
+                        public void onMessage(WatchResponse message) {}
+
+                        @Override
+                        public void onEnd(@Nullable StoreException error) {}
+                    });
+            duringCancel = () -> {
+                stream.send(WatchRequest.getDefaultInstance());
+                stream.halfClose();
+            };
+
+            stream.send(WatchRequest.getDefaultInstance());
+            stream.cancel();
+
+            assertThat(operations).containsExactly("send", "cancel");
+        }
+    }
+
+    /** Records the operations on a call, and never connects. */
+    private final class Recorder implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new ClientCall<>() {
+                @Override
+                public void start(Listener<R> listener, Metadata headers) {}
+
+                @Override
+                public void request(int messages) {}
+
+                @Override
+                public void cancel(@Nullable String message, @Nullable Throwable cause) {
+                    operations.add("cancel");
+                    duringCancel.run();
+                }
+
+                @Override
+                public void halfClose() {
+                    operations.add("halfClose");
+                }
+
+                @Override
+                public void sendMessage(Q message) {
+                    operations.add("send");
+                }
+            };
+        }
+    }
+}
