@@ -98,7 +98,7 @@ public final class GatewayPublication implements ContentRule {
                 ? List.of()
                 : step.compare(
                         spec(stored.stable()),
-                        spec(stored.canary()),
+                        spec(stored.canary() == null ? null : stored.canary().version()),
                         draft == null ? GatewaySpec.getDefaultInstance() : read(draft),
                         GatewayProtection::lost);
     }

@@ -3,7 +3,7 @@ package dev.store.server.core.gateway;
 import dev.store.api.v1.GatewaySpec;
 import dev.store.api.v1.GatewayVersion;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.canary.CanaryRule;
+import dev.store.server.core.canary.CanaryVersion;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,20 +12,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stable null if the gateway has only a canary version
  * @param canary null without a canary release
- * @param rule selects the proxies that get the canary version; null without a canary release
  */
 public record StoredGateway(
-        @Nullable GatewayVersion stable,
-        @Nullable GatewayVersion canary,
-        @Nullable CanaryRule rule) {
+        @Nullable GatewayVersion stable, @Nullable CanaryVersion<GatewayVersion> canary) {
 
     /** The version that applies to a proxy; null if there is none. */
     public @Nullable GatewayVersion versionFor(CanaryCandidate proxy) {
-        return canary != null && rule != null && rule.selects(proxy) ? canary : stable;
+        return canary != null && canary.rule().selects(proxy) ? canary.version() : stable;
     }
 
     Stream<GatewaySpec> specs() {
-        return Stream.concat(Stream.ofNullable(stable), Stream.ofNullable(canary))
+        return Stream.concat(
+                        Stream.ofNullable(stable), Stream.ofNullable(canary).map(CanaryVersion::version))
                 .map(GatewayVersion::getSpec);
     }
 }

@@ -3,6 +3,7 @@ package dev.store.server.core.traffic;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
+import dev.store.server.core.canary.CanaryVersion;
 import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,7 +74,7 @@ final class HostOwnership {
         Map<String, Set<HostClaim>> claims = new TreeMap<>();
         Stream.concat(
                         policies.policies(namespace).values().stream(),
-                        policies.canaries(namespace).values().stream().map(CanaryPolicy::version))
+                        policies.canaries(namespace).values().stream().map(CanaryVersion::version))
                 .map(TrafficVersion::getPolicy)
                 .forEach(policy -> claims.computeIfAbsent(policy.getService(), service -> new LinkedHashSet<>())
                         .addAll(HostClaim.of(policy.getService(), policy).keySet()));

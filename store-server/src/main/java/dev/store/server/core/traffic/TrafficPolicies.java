@@ -5,6 +5,7 @@ import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.canary.CanaryVersion;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ public interface TrafficPolicies {
     NavigableMap<String, TrafficVersion> policies(String namespace);
 
     /** A live view of the canary releases in a namespace, by service. */
-    Map<String, CanaryPolicy> canaries(String namespace);
+    Map<String, CanaryVersion<TrafficVersion>> canaries(String namespace);
 
     /** The namespaces that have policies, or once had. */
     Set<String> namespaces();
@@ -40,7 +41,7 @@ public interface TrafficPolicies {
 
     /** The canary policy of a service; the default instance if it has none. */
     default TrafficPolicy canary(String namespace, String service) {
-        CanaryPolicy canary = canaries(namespace).get(service);
+        CanaryVersion<TrafficVersion> canary = canaries(namespace).get(service);
         return canary == null
                 ? TrafficPolicy.getDefaultInstance()
                 : canary.version().getPolicy();
@@ -71,7 +72,7 @@ public interface TrafficPolicies {
 
     /** The policy version that applies to a caller; null if there is none. */
     default @Nullable TrafficVersion policyFor(CanaryCandidate caller, String namespace, String service) {
-        CanaryPolicy canary = canaries(namespace).get(service);
+        CanaryVersion<TrafficVersion> canary = canaries(namespace).get(service);
         return canary != null && canary.rule().selects(caller) ? canary.version() : policy(namespace, service);
     }
 

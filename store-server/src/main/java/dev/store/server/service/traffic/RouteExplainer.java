@@ -23,8 +23,8 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.canary.CanaryVersion;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.traffic.CanaryPolicy;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.HostTable;
 import dev.store.server.core.traffic.PolicyParser;
@@ -241,7 +241,8 @@ final class RouteExplainer {
         }
         TrafficVersion version = policies.policyFor(
                 CanaryCandidate.ofTrafficCaller(request.getCaller(), ""), caller.namespace(), request.getService());
-        CanaryPolicy canary = policies.canaries(caller.namespace()).get(request.getService());
+        CanaryVersion<TrafficVersion> canary =
+                policies.canaries(caller.namespace()).get(request.getService());
         if (canary != null) {
             notes.add("version " + canary.version().getVersion() + " is in a canary release, which "
                     + (canary.version().equals(version) ? "selects" : "does not select") + " this caller");

@@ -18,12 +18,12 @@ import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.canary.CanaryVersion;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.gateway.GatewayParser;
 import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.traffic.CanaryPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
 import dev.store.server.testing.FakeResponseObserver;
 import java.net.UnknownHostException;
@@ -164,7 +164,7 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
     }
 
     @Override
-    public Map<String, CanaryPolicy> canaries(String namespace) {
+    public Map<String, CanaryVersion<TrafficVersion>> canaries(String namespace) {
         return Map.of();
     }
 
