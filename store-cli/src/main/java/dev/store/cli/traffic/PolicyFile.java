@@ -39,73 +39,77 @@ final class PolicyFile {
     /**
      * The policy of one service, or one gateway.
      *
-     * @param text the document; block-style YAML always includes the service name
+     * @param text the document; block-style YAML always includes the name
      */
     record Policy(String name, String text) {}
 
     /** A document and the number of lines before it in the file. */
-    private record Part(String text, int linesBefore) {}
+    private record Document(String text, int linesBefore) {}
 
     private final PolicyKind kind;
-    private final String path;
-    private final @Nullable String service;
 
-    private PolicyFile(PolicyKind kind, String path, @Nullable String service) {
+    /** The file, as error messages name it. */
+    private final String path;
+
+    /** The service or gateway that the command names, or null. A document may omit it, but not contradict it. */
+    private final @Nullable String expectedName;
+
+    private PolicyFile(PolicyKind kind, String path, @Nullable String expectedName) {
         this.path = path.equals("-") ? "standard input" : path;
         this.kind = kind;
-        this.service = service;
+        this.expectedName = expectedName;
     }
 
     /**
      * Reads all policies of a file.
      *
      * @param path the file, or {@code -} for standard input
-     * @param service the service, for a file that does not name one; null if the file must name it
+     * @param expectedName the name of the only service or gateway in the file; null if each document must name its own
      */
-    static List<Policy> read(PolicyKind kind, Context context, String path, @Nullable String service)
+    static List<Policy> read(PolicyKind kind, Context context, String path, @Nullable String expectedName)
             throws IOException {
         ByteString bytes = Input.file(context, path, MAX_BYTES);
-        return new PolicyFile(kind, path, service).policies(bytes);
+        return new PolicyFile(kind, path, expectedName).parseAll(bytes);
     }
 
-    /** Reads the policy of one service from a file that may also hold other policies. */
-    static Policy of(PolicyKind kind, Context context, String path, String service) throws IOException {
+    /** Reads one policy or gateway from a file that may also hold others. */
+    static Policy of(PolicyKind kind, Context context, String path, String expectedName) throws IOException {
         PolicyFile file = new PolicyFile(kind, path, null);
-        List<Part> parts = parts(file.text(Input.file(context, path, MAX_BYTES)));
-        if (parts.size() == 1) {
-            return new PolicyFile(kind, path, service).policy(parts.get(0));
+        List<Document> documents = splitDocuments(file.decode(Input.file(context, path, MAX_BYTES)));
+        if (documents.size() == 1) {
+            return new PolicyFile(kind, path, expectedName).parsePolicy(documents.get(0));
         }
-        return parts.stream()
-                .map(file::policy)
-                .filter(policy -> policy.name.equals(service))
+        return documents.stream()
+                .map(file::parsePolicy)
+                .filter(policy -> policy.name.equals(expectedName))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        file.path + ": contains no " + kind.noun() + " for " + service + " (expected: one)"));
+                        file.path + ": contains no " + kind.noun() + " for " + expectedName + " (expected: one)"));
     }
 
-    private List<Policy> policies(ByteString bytes) {
-        List<Part> parts = parts(text(bytes));
-        if (parts.isEmpty()) {
-            throw new IllegalArgumentException(path + ": contains " + nothing());
+    private List<Policy> parseAll(ByteString bytes) {
+        List<Document> documents = splitDocuments(decode(bytes));
+        if (documents.isEmpty()) {
+            throw new IllegalArgumentException(path + ": contains " + noPolicyMessage());
         }
-        if (service != null && parts.size() > 1) {
-            throw new IllegalArgumentException(path + ": contains " + parts.size() + " " + kind.plural()
-                    + " (expected: only the " + kind.noun() + " for " + service + ")");
+        if (expectedName != null && documents.size() > 1) {
+            throw new IllegalArgumentException(path + ": contains " + documents.size() + " " + kind.plural()
+                    + " (expected: only the " + kind.noun() + " for " + expectedName + ")");
         }
         List<Policy> policies = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        for (Part part : parts) {
-            Policy policy = policy(part);
+        for (Document document : documents) {
+            Policy policy = parsePolicy(document);
             if (!seen.add(policy.name)) {
-                throw new IllegalArgumentException(at(part.linesBefore + 1) + kind.field() + " " + policy.name
-                        + " appears twice (expected: once)");
+                throw new IllegalArgumentException(errorPrefix(document.linesBefore + 1) + kind.field() + " "
+                        + policy.name + " appears twice (expected: once)");
             }
             policies.add(policy);
         }
         return policies;
     }
 
-    private String text(ByteString bytes) {
+    private String decode(ByteString bytes) {
         String text;
         boolean utf16 = bytes.size() >= 2
                 && (bytes.byteAt(0) & 0xff) + (bytes.byteAt(1) & 0xff) == 0xfe + 0xff
@@ -123,75 +127,76 @@ final class PolicyFile {
         return text.replace("\r\n", "\n").replace('\r', '\n');
     }
 
-    private static List<Part> parts(String text) {
-        List<Part> parts = new ArrayList<>();
+    private static List<Document> splitDocuments(String text) {
+        List<Document> documents = new ArrayList<>();
         Matcher marker = MARKER.matcher(text);
         int from = 0;
         while (marker.find()) {
-            add(parts, text, from, marker.start());
+            addUnlessEmpty(documents, text, from, marker.start());
             from = marker.end();
         }
-        add(parts, text, from, text.length());
-        return parts;
+        addUnlessEmpty(documents, text, from, text.length());
+        return documents;
     }
 
-    private static void add(List<Part> parts, String text, int from, int to) {
-        String part = text.substring(from, to);
-        if (CONTENT.matcher(part).find() && !part.isBlank()) {
+    private static void addUnlessEmpty(List<Document> documents, String text, int from, int to) {
+        String document = text.substring(from, to);
+        if (CONTENT.matcher(document).find() && !document.isBlank()) {
             int lines =
                     (int) text.substring(0, from).chars().filter(c -> c == '\n').count();
-            parts.add(new Part(part, lines));
+            documents.add(new Document(document, lines));
         }
     }
 
-    private Policy policy(Part part) {
-        Node root = root(part);
+    private Policy parsePolicy(Document document) {
+        Node root = parseYaml(document);
         if (!(root instanceof MappingNode mapping)) {
-            throw new IllegalArgumentException(at(part.linesBefore + 1) + nothing());
+            throw new IllegalArgumentException(errorPrefix(document.linesBefore + 1) + noPolicyMessage());
         }
         for (NodeTuple field : mapping.getValue()) {
             if (field.getKeyNode() instanceof ScalarNode name
                     && name.getValue().equalsIgnoreCase(kind.field())
                     && field.getValueNode() instanceof ScalarNode value) {
-                if (service != null && !service.equals(value.getValue())) {
-                    throw new IllegalArgumentException(at(line(part, field.getKeyNode())) + kind.field() + ": "
-                            + value.getValue() + " (expected: " + service + ")");
+                if (expectedName != null && !expectedName.equals(value.getValue())) {
+                    throw new IllegalArgumentException(errorPrefix(lineInFile(document, field.getKeyNode()))
+                            + kind.field() + ": " + value.getValue() + " (expected: " + expectedName + ")");
                 }
-                return new Policy(value.getValue(), part.text);
+                return new Policy(value.getValue(), document.text);
             }
         }
-        if (service == null) {
-            throw new IllegalArgumentException(at(line(part, root))
+        if (expectedName == null) {
+            throw new IllegalArgumentException(errorPrefix(lineInFile(document, root))
                     + (kind == PolicyKind.GATEWAY
                             ? "the gateway has no name (expected: a line such as gateway: edge)"
                             : "the policy names no service (expected: a line such as service: payments)"));
         }
-        return new Policy(service, named(mapping, service, part.text));
+        return new Policy(expectedName, withNameField(mapping, expectedName, document.text));
     }
 
-    private String nothing() {
+    private String noPolicyMessage() {
         return "no " + kind.noun() + " (expected: fields such as "
                 + (kind == PolicyKind.GATEWAY ? "gateway, listeners, hosts)" : "service, routes)");
     }
 
-    private String named(MappingNode policy, String service, String text) {
-        return policy.getFlowStyle() == FlowStyle.BLOCK ? kind.field() + ": " + service + "\n" + text : text;
+    private String withNameField(MappingNode policy, String expectedName, String text) {
+        return policy.getFlowStyle() == FlowStyle.BLOCK ? kind.field() + ": " + expectedName + "\n" + text : text;
     }
 
-    private Node root(Part part) {
+    private Node parseYaml(Document document) {
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(MAX_BYTES)
                 .setAllowNonScalarKeys(true)
                 .build();
         try {
             return new Compose(settings)
-                    .composeString(part.text)
-                    .orElseThrow(() -> new IllegalArgumentException(at(part.linesBefore + 1) + "no " + kind.noun()));
+                    .composeString(document.text)
+                    .orElseThrow(() ->
+                            new IllegalArgumentException(errorPrefix(document.linesBefore + 1) + "no " + kind.noun()));
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
             int column = e.getProblemMark().map(mark -> mark.getColumn() + 1).orElse(1);
             throw new IllegalArgumentException(
-                    path + ", line " + (part.linesBefore + line) + ", column " + column + ": " + e.getProblem()
+                    path + ", line " + (document.linesBefore + line) + ", column " + column + ": " + e.getProblem()
                             + " (expected: YAML or JSON)",
                     e);
         } catch (YamlEngineException e) {
@@ -199,12 +204,12 @@ final class PolicyFile {
         }
     }
 
-    private static int line(Part part, Node node) {
-        return part.linesBefore
+    private static int lineInFile(Document document, Node node) {
+        return document.linesBefore
                 + node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
     }
 
-    private String at(int line) {
+    private String errorPrefix(int line) {
         return path + ", line " + line + ": ";
     }
 }

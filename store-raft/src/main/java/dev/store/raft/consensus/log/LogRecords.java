@@ -57,7 +57,7 @@ public final class LogRecords {
      * Returns the offset of the first valid record with an index above {@code lastIndex}; -1 if there is none.
      *
      * <p>A record may start at any byte, and nearly any byte parses as a length. Computing a checksum at every offset
-     * took a minute for a value of some megabytes. So the checksum is computed only where the record's inner lengths
+     * takes quadratic time in a large value. So the checksum is computed only where the record's inner lengths
      * are consistent.
      */
     int firstAfter(int from, long lastIndex) {

@@ -14,8 +14,7 @@ final class BatchLinger {
     static final int SHARE = 4;
 
     /**
-     * The longest wait. With 4 ms, a put under many clients takes 10 to 19 % less CPU, but at 1000 puts a second the
-     * median latency rises from 9 ms to 12 ms or more.
+     * The longest wait. A longer one saves some CPU under many clients, but raises the latency at moderate rates.
      */
     static final long MAX_NANOS = 1_000_000;
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /**
  * Finds the protobuf types of a gRPC method, from its schema if it has one. Asking a message for its type first looks
- * up all its accessors by reflection. For all methods together, that took 5 % of a node's startup time.
+ * up all its accessors by reflection. For all methods together, that would slow a node's start.
  */
 final class MessageTypes {
     private MessageTypes() {}

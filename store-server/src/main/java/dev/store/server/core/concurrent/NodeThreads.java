@@ -23,7 +23,7 @@ public final class NodeThreads implements AutoCloseable {
     /**
      * Half of the processors; the rest are for Raft and the apply thread. Each additional event loop splits I/O that
      * could be batched, and wakes another thread whenever a request passes from a client connection to a peer
-     * connection. With two loops on two processors, a linearizable get took seven times the CPU that it takes with one.
+     * connection. With two loops on two processors, a linearizable get takes several times as much CPU.
      */
     private static final int POOL_SIZE = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 

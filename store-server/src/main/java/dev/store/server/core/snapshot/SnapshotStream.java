@@ -1,5 +1,6 @@
 package dev.store.server.core.snapshot;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -43,9 +44,17 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
     private final boolean heartbeats;
     private final MessageDigest sha256 = Sha256.newDigest();
 
+    /** Set once, when the file is complete. */
     private volatile @Nullable Copy copy;
+
+    /** Whether the file was requested. A cancelled stream then waits for it, so that it gets deleted. */
     private volatile boolean writing;
+
+    /** Set by the timer, and cleared by the pump. */
     private volatile boolean checkDue;
+
+    /** The timer of the heartbeats and progress checks; null until it is started. */
+    @GuardedBy("this")
     private @Nullable ScheduledFuture<?> checks;
 
     // Accessed only by the pump.
@@ -70,7 +79,7 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
     }
 
     /** Starts the heartbeats and progress checks, the first one immediately. Does nothing the second time. */
-    synchronized void prepare(ScheduledExecutorService timer) {
+    synchronized void ensureHeartbeats(ScheduledExecutorService timer) {
         if (checks == null) {
             checks = timer.scheduleWithFixedDelay(
                     this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -99,7 +108,7 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
      * Announces that the file is about to be written, and must be deleted once it exists. Returns false if the client
      * has cancelled, so that no file is needed.
      */
-    boolean write() {
+    boolean tryStartWriting() {
         // Set the flag before checking, so that either this method sees the cancellation or the stream waits for the
         // file.
         writing = true;

@@ -38,8 +38,12 @@ public final class SnapshotStreams {
     private final Path directory;
     private final Executor executor;
     private final ScheduledExecutorService timer;
+
+    /** A stream holds one permit from its start until it closes, for whatever reason. */
     private final Semaphore permits = new Semaphore(MAX_STREAMS);
-    private final AtomicLong number = new AtomicLong();
+
+    /** Gives each stream a file of its own. */
+    private final AtomicLong lastFileNumber = new AtomicLong();
 
     /**
      * Creates the directory, and deletes any files that an earlier process left in it.
@@ -89,42 +93,44 @@ public final class SnapshotStreams {
                     ErrorCode.OVERLOADED,
                     "snapshots being sent: " + MAX_STREAMS + " (expected: fewer, try again later)");
         }
-        Path file = directory.resolve("snapshot-" + number.incrementAndGet() + ".part");
+        Path file = directory.resolve("snapshot-" + lastFileNumber.incrementAndGet() + ".part");
         SnapshotStream stream = new SnapshotStream(call, headers, executor, request.getHeartbeats());
         stream.listen();
-        var unused = stream.whenClosed().whenComplete((done, failure) -> {
+        var unusedCleanup = stream.whenClosed().whenComplete((done, failure) -> {
             permits.release();
             delete(file);
         });
-        var unusedToo = CompletableFuture.completedFuture(request.getOnlyCurrent())
-                .thenCompose(demanded -> {
-                    if (!demanded) {
-                        stream.prepare(timer);
-                    }
-                    return current(demanded);
-                })
-                .thenCompose(current -> {
-                    if (!stream.write()) {
-                        throw new StoreException(
-                                ErrorCode.CANCELED,
-                                "snapshot: the client cancelled the call (expected: a client that waits for it)");
-                    }
-                    stream.prepare(timer);
-                    return replica.writeSnapshot(file).thenAccept(written -> stream.begin(written, current));
-                })
-                .whenComplete((begun, failure) -> {
-                    if (failure != null) {
-                        stream.fail(failure);
-                    }
+        // Starting from a future turns an exception of the first step into a failure of the stream.
+        var unusedExport = CompletableFuture.completedFuture(request.getOnlyCurrent())
+                .thenCompose(requireQuorum -> catchUp(stream, requireQuorum))
+                .thenCompose(upToDate -> export(stream, file, upToDate))
+                .exceptionally(failure -> {
+                    stream.fail(failure);
+                    return null;
                 });
     }
 
+    /** Writes the file and hands it to the stream, unless the client has cancelled. */
+    private CompletableFuture<Void> export(SnapshotStream stream, Path file, boolean upToDate) {
+        if (!stream.tryStartWriting()) {
+            throw new StoreException(
+                    ErrorCode.CANCELED,
+                    "snapshot: the client cancelled the call (expected: a client that waits for it)");
+        }
+        stream.ensureHeartbeats(timer);
+        return replica.writeSnapshot(file).thenAccept(written -> stream.begin(written, upToDate));
+    }
+
     /** Catches up with the leader, and completes with whether this member has applied all acknowledged writes. */
-    private CompletableFuture<Boolean> current(boolean demanded) {
+    private CompletableFuture<Boolean> catchUp(SnapshotStream stream, boolean requireQuorum) {
+        if (!requireQuorum) {
+            // A snapshot follows in any case, so keep the client waiting. Otherwise heartbeats start with the export.
+            stream.ensureHeartbeats(timer);
+        }
         return replica.fresh(ReadOptions.getDefaultInstance(), QUORUM_TIMEOUT)
                 .thenApply(revision -> true)
                 .exceptionallyCompose(failure -> {
-                    if (demanded) {
+                    if (requireQuorum) {
                         return CompletableFuture.failedFuture(failure);
                     }
                     LOG.warn(

@@ -49,7 +49,7 @@ class SnapshotStreamTest {
 
     @Test
     void heartbeatsAreSentWhileTheSnapshotIsWritten() throws IOException {
-        stream.prepare(timer);
+        stream.ensureHeartbeats(timer);
         timer.tick();
         assertThat(call.responses)
                 .containsExactly(SnapshotChunk.getDefaultInstance(), SnapshotChunk.getDefaultInstance());
@@ -67,7 +67,7 @@ class SnapshotStreamTest {
     @Test
     void aClientWithoutHeartbeatsGetsTheHeadFirst() throws IOException {
         SnapshotStream plain = newStream(false);
-        plain.prepare(timer);
+        plain.ensureHeartbeats(timer);
         timer.tick();
         plain.begin(file(10), true);
 
@@ -77,7 +77,7 @@ class SnapshotStreamTest {
 
     @Test
     void aStalledClientLosesTheStream() throws IOException {
-        stream.prepare(timer);
+        stream.ensureHeartbeats(timer);
         call.room = 1;
         stream.begin(file(10 * CHUNK), true);
         for (int i = 1; i < SnapshotStream.MAX_SLOW_CHECKS; i++) {
@@ -94,7 +94,7 @@ class SnapshotStreamTest {
 
     @Test
     void aSlowClientKeepsTheStream() throws IOException {
-        stream.prepare(timer);
+        stream.ensureHeartbeats(timer);
         call.room = 0;
         stream.begin(file(40 * CHUNK), true);
         for (int i = 0; i < 9; i++) {

@@ -26,15 +26,20 @@ import org.jspecify.annotations.Nullable;
  * Builds and caches the current xDS resources. A resource is built on demand, and is weakly referenced, so it stays
  * cached as long as a client has it. Proxies with the same view of a service share its bytes, and unused resources take
  * no memory.
+ *
+ * <p>Thread-safe without a lock. Two threads may build the same resource, and the older result may be stored last. That
+ * costs only another build, because a lookup returns an entry only if it was built from the current {@link Inputs}.
  */
 public final class XdsResourceCache {
     /**
      * The cache key: clients with equal keys share a resource.
      *
-     * @param by the properties of the client that affect the resource
-     * @param policies the revisions of its policies, which can differ between clients during a canary release
+     * @param variant the values that tell the variants of one resource apart, such as the client's locality; they must be
+     *     immutable, and are compared with {@code equals}
+     * @param mayRead whether the client may read the service; other clients must never get the same entry
+     * @param policyRevisions the revisions of its policies, which can differ between clients during a canary release
      */
-    private record Key(ResourceKind kind, String name, Object by, boolean known, List<Long> policies) {}
+    private record Key(ResourceKind kind, String name, List<?> variant, boolean mayRead, List<Long> policyRevisions) {}
 
     /** A weak reference to a resource, with the key to remove once the resource is collected. */
     private static final class CacheEntry extends WeakReference<VersionedResource> {
@@ -51,7 +56,11 @@ public final class XdsResourceCache {
     private final HostAddresses addresses;
     private final ServiceOutline outline;
     private final ResourceNameInterner names = new ResourceNameInterner();
+
+    /** The resource that was last built for each key. It may be outdated, or already collected. */
     private final Map<Key, CacheEntry> cache = new ConcurrentHashMap<>();
+
+    /** The entries whose resource no client holds any more. Each lookup removes them from the cache. */
     private final ReferenceQueue<VersionedResource> collected = new ReferenceQueue<>();
 
     public XdsResourceCache(
@@ -63,8 +72,8 @@ public final class XdsResourceCache {
     }
 
     /** Parses a resource name; null if it is invalid. */
-    public @Nullable ResourceName name(String written, String ownNamespace) {
-        return names.parse(written, ownNamespace);
+    public @Nullable ResourceName name(String requested, String ownNamespace) {
+        return names.parse(requested, ownNamespace);
     }
 
     /**
@@ -72,30 +81,30 @@ public final class XdsResourceCache {
      * because clients wait a long time for a missing resource.
      *
      * @param client the client's identity for canary releases
-     * @param known whether the client may read the service
+     * @param mayRead whether the client may read the service
      * @return null if the resource is not ready yet; its subscribers are notified when it is
      */
     public @Nullable VersionedResource get(
-            ResourceKind kind, ResourceName name, NodeInfo nodeInfo, CanaryCandidate client, boolean known) {
+            ResourceKind kind, ResourceName name, NodeInfo nodeInfo, CanaryCandidate client, boolean mayRead) {
         // The client's locality affects only endpoints.
-        NodeInfo by = kind == ResourceKind.ENDPOINTS ? nodeInfo : nodeInfo.withoutLocality();
-        if (known && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
+        NodeInfo variant = kind == ResourceKind.ENDPOINTS ? nodeInfo : nodeInfo.withoutLocality();
+        if (mayRead && kind == ResourceKind.ENDPOINTS && !areAddressesResolved(name)) {
             return null;
         }
-        if (!known && kind == ResourceKind.LISTENER && name.isServer()) {
+        if (!mayRead && kind == ResourceKind.LISTENER && name.isServer()) {
             TrafficPolicy substitute =
                     RbacBuilder.unreadable(orNone(policies.policyFor(client, name.namespace(), name.service()))
                             .getPolicy());
             return shared(
                     kind,
                     name.written(),
-                    List.of(by, substitute),
-                    () -> InboundListenerBuilder.of(name, new ServiceState(null, substitute), by));
+                    List.of(variant, substitute),
+                    () -> InboundListenerBuilder.of(name, new ServiceState(null, substitute), variant));
         }
-        ResolvedService service = known ? services.service(name.namespace(), name.service()) : null;
-        TrafficVersion own = orNone(known ? policies.policyFor(client, name.namespace(), name.service()) : null);
-        TrafficVersion definer = known && !name.definer().equals(name.service()) ? definer(name, client) : own;
-        Inputs origin = !known || (kind == ResourceKind.LISTENER && !name.isServer())
+        ResolvedService service = mayRead ? services.service(name.namespace(), name.service()) : null;
+        TrafficVersion own = orNone(mayRead ? policies.policyFor(client, name.namespace(), name.service()) : null);
+        TrafficVersion definer = mayRead && !name.definer().equals(name.service()) ? definer(name, client) : own;
+        Inputs inputs = !mayRead || (kind == ResourceKind.LISTENER && !name.isServer())
                 ? Inputs.NONE
                 : new Inputs(
                         service == null ? 0 : service.revision(),
@@ -103,9 +112,9 @@ public final class XdsResourceCache {
                         definer.getRevision(),
                         kind == ResourceKind.ENDPOINTS ? addresses.changes() : 0);
         return shared(
-                new Key(kind, name.written(), by, known, List.of(origin.policy(), origin.definer())),
-                origin,
-                () -> build(kind, name, by, new ServiceState(service, own.getPolicy()), definer.getPolicy()));
+                new Key(kind, name.written(), List.of(variant), mayRead, List.of(inputs.policy(), inputs.definer())),
+                inputs,
+                () -> build(kind, name, variant, new ServiceState(service, own.getPolicy()), definer.getPolicy()));
     }
 
     /** Whether a name refers to a subset that the client's version of the policy does not have. */
@@ -125,14 +134,15 @@ public final class XdsResourceCache {
 
     /** The route table of a client that calls one service with it. */
     public VersionedResource routes(
-            ResourceName written, NodeInfo nodeInfo, CanaryCandidate client, Predicate<ResourceName> isReadable) {
-        ResourceName bare = written.withoutPortNumber();
-        ResourceName name = bare == null || (exists(written, client) && isReadable.test(written)) ? written : bare;
-        NodeInfo by = nodeInfo.withoutLocality();
+            ResourceName requested, NodeInfo nodeInfo, CanaryCandidate client, Predicate<ResourceName> isReadable) {
+        ResourceName bare = requested.withoutPortNumber();
+        ResourceName name =
+                bare == null || (exists(requested, client) && isReadable.test(requested)) ? requested : bare;
+        NodeInfo variant = nodeInfo.withoutLocality();
         if (!isReadable.test(name)) {
             ServiceState nothing = new ServiceState(null, TrafficPolicy.getDefaultInstance());
-            Key key = new Key(ResourceKind.ROUTES, name.written(), List.of(by, name.service()), false, List.of());
-            return shared(key, Inputs.NONE, () -> new RouteBuilder(name, nothing, by).configuration());
+            Key key = new Key(ResourceKind.ROUTES, name.written(), List.of(variant, name.service()), false, List.of());
+            return shared(key, Inputs.NONE, () -> new RouteBuilder(name, nothing, variant).configuration());
         }
         TrafficVersion own = orNone(policies.policyFor(client, name.namespace(), name.service()));
         List<Long> revisions = new ArrayList<>(List.of(own.getRevision()));
@@ -143,9 +153,9 @@ public final class XdsResourceCache {
             return included ? orNone(version).getPolicy() : null;
         });
         return shared(
-                new Key(ResourceKind.ROUTES, name.written(), List.of(by, name.service()), true, revisions),
+                new Key(ResourceKind.ROUTES, name.written(), List.of(variant, name.service()), true, revisions),
                 new Inputs(0, own.getRevision(), Collections.max(revisions), 0),
-                () -> new RouteBuilder(name, resolved, by, service -> false).configuration());
+                () -> new RouteBuilder(name, resolved, variant, service -> false).configuration());
     }
 
     private boolean exists(ResourceName name, CanaryCandidate client) {
@@ -159,20 +169,20 @@ public final class XdsResourceCache {
 
     /** A resource that is determined by its inputs. It is built once for all clients that have equal inputs. */
     public VersionedResource shared(ResourceKind kind, String name, Object inputs, Supplier<Message> resource) {
-        return shared(new Key(kind, name, inputs, true, List.of()), Inputs.NONE, resource);
+        return shared(new Key(kind, name, List.of(inputs), true, List.of()), Inputs.NONE, resource);
     }
 
-    private VersionedResource shared(Key key, Inputs origin, Supplier<Message> resource) {
+    private VersionedResource shared(Key key, Inputs inputs, Supplier<Message> resource) {
         removeCollected();
         CacheEntry before = cache.get(key);
         VersionedResource versioned = before == null ? null : before.get();
-        if (versioned != null && versioned.inputs().equals(origin)) {
+        if (versioned != null && versioned.inputs().equals(inputs)) {
             return versioned;
         }
-        VersionedResource result = VersionedResource.of(key.name, resource.get(), origin);
+        VersionedResource result = VersionedResource.of(key.name, resource.get(), inputs);
         if (versioned != null && versioned.version().equals(result.version())) {
             // Share the bytes of the previous version, which are the same.
-            result = new VersionedResource(versioned.name(), versioned.resource(), origin, versioned.version());
+            result = new VersionedResource(versioned.name(), versioned.resource(), inputs, versioned.version());
         }
         cache.put(key, new CacheEntry(key, result, collected));
         return result;

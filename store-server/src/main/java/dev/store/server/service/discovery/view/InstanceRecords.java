@@ -33,14 +33,30 @@ final class InstanceRecords {
     private static final String EXPIRED = "TTL expired";
 
     private final InstanceKey key;
+
+    /** The last result of each check, by name. A result that is not stored belongs to a check with a TTL. */
     private final Map<String, CheckResult> checks = new TreeMap<>();
+
+    /** The registration; null if the instance is not registered. */
     private @Nullable InstanceRecord definition;
+
+    /** The revisions and times of the registration, without its value; null exactly if definition is. */
     private @Nullable KeyRecord definitionRecord;
+
+    /** The record on the instance's lease; null if the instance is persistent or the lease has expired. */
     private @Nullable KeyRecord heartbeat;
+
+    /** The state of the node that the instance runs on; null if the node has no record. */
     private @Nullable LiveInstance node;
+
+    /** When this view last saw the heartbeat record disappear; 0 if it has not. */
     private long expiredAtMs;
+
+    /** The revision since which this view has shown the instance as critical; 0 if it is not critical. */
     private long criticalRevision;
-    private @Nullable LiveInstance live;
+
+    /** The state that was built from the fields above. Every change of a record or of the node resets it to null. */
+    private @Nullable LiveInstance cachedState;
 
     InstanceRecords(InstanceKey key) {
         this.key = key;
@@ -77,7 +93,8 @@ final class InstanceRecords {
         return bytes;
     }
 
-    void definition(@Nullable InstanceRecord value, @Nullable KeyRecord record) {
+    /** Applies the instance's record. Both arguments are null if it was deleted. */
+    void applyDefinition(@Nullable InstanceRecord value, @Nullable KeyRecord record) {
         if (value == null) {
             // A later registration is a new instance, even with the same name.
             criticalRevision = 0;
@@ -90,31 +107,33 @@ final class InstanceRecords {
                         && (value == null || CheckStates.ttlMs(value.getInstance(), check.getKey()) == 0));
         definition = value;
         definitionRecord = record == null ? null : record.withoutValue();
-        live = null;
+        cachedState = null;
     }
 
     /**
+     * Applies the heartbeat record; null if it was deleted.
+     *
      * @param atMs the time of the change; 0 while the view is loading
      */
-    void heartbeat(@Nullable KeyRecord record, long atMs) {
+    void applyHeartbeat(@Nullable KeyRecord record, long atMs) {
         if (record == null && heartbeat != null) {
             expiredAtMs = atMs;
         }
         heartbeat = record;
-        live = null;
+        cachedState = null;
     }
 
     /** Applies the record of a check. */
-    void check(String name, CheckRecord value, KeyRecord record) {
+    void applyCheck(String name, CheckRecord value, KeyRecord record) {
         checks.put(name, new CheckResult(value, record.modRevision(), record.modifiedAtMs(), record.leaseId(), true));
-        live = null;
+        cachedState = null;
     }
 
     /**
      * Applies the deletion of a check's record. A command that removes a check writes the instance first, so a check
      * that still has a TTL here has expired.
      */
-    void checkDeleted(String name, long revision, long atMs) {
+    void applyCheckDeletion(String name, long revision, long atMs) {
         CheckResult last = checks.remove(name);
         InstanceRecord value = definition;
         if (last != null && value != null && CheckStates.ttlMs(value.getInstance(), name) > 0) {
@@ -128,7 +147,7 @@ final class InstanceRecords {
                     .build();
             checks.put(name, new CheckResult(expired, revision, atMs, 0, false));
         }
-        live = null;
+        cachedState = null;
     }
 
     /** The node that it runs on; null if it is not registered. */
@@ -139,9 +158,9 @@ final class InstanceRecords {
     }
 
     /** Sets the state of the instance's node; null if the node has no record. */
-    void node(@Nullable LiveInstance state) {
+    void setNode(@Nullable LiveInstance state) {
         node = state;
-        live = null;
+        cachedState = null;
     }
 
     boolean isEmpty() {
@@ -154,12 +173,12 @@ final class InstanceRecords {
      * @param revision the revision that the records show
      */
     @Nullable
-    LiveInstance live(long revision) {
-        LiveInstance known = live;
+    LiveInstance currentState(long revision) {
+        LiveInstance cached = cachedState;
         InstanceRecord value = definition;
         KeyRecord record = definitionRecord;
-        if (known != null || value == null || record == null) {
-            return known;
+        if (cached != null || value == null || record == null) {
+            return cached;
         }
         Instance instance = value.getInstance();
         List<CheckState> states = states(instance, record);
@@ -188,7 +207,7 @@ final class InstanceRecords {
             }
         });
         boolean heartbeatExpired = instance.getTtlMs() > 0 && heartbeat == null;
-        LiveInstance made = new LiveInstance(
+        LiveInstance built = new LiveInstance(
                 key,
                 value.getRegistration(),
                 state,
@@ -196,9 +215,9 @@ final class InstanceRecords {
                 criticalRevision,
                 heartbeatExpired && !checks.containsKey(InstanceKey.HEARTBEAT),
                 stored);
-        made = made.withVisibleState(onNode(CheckStates.withoutSecrets(state)), node);
-        live = made;
-        return made;
+        built = built.withVisibleState(onNode(CheckStates.withoutSecrets(state)), node);
+        cachedState = built;
+        return built;
     }
 
     private InstanceState onNode(InstanceState own) {
@@ -231,8 +250,8 @@ final class InstanceRecords {
                         .setSinceMs(record.modifiedAtMs())
                         .setModRevision(record.modRevision());
             } else if (result == null) {
-                boolean said = check.getInitial() != HealthStatus.HEALTH_STATUS_UNSPECIFIED;
-                HealthStatus initial = said ? check.getInitial() : HealthStatus.HEALTH_STATUS_CRITICAL;
+                boolean hasInitial = check.getInitial() != HealthStatus.HEALTH_STATUS_UNSPECIFIED;
+                HealthStatus initial = hasInitial ? check.getInitial() : HealthStatus.HEALTH_STATUS_CRITICAL;
                 state.setStatus(initial)
                         .setNeverWell(initial == HealthStatus.HEALTH_STATUS_CRITICAL)
                         .setOutput("no result yet")
@@ -257,8 +276,8 @@ final class InstanceRecords {
                     .setSinceMs(alive.createdAtMs())
                     .build();
         }
-        CheckResult noted = checks.get(InstanceKey.HEARTBEAT);
-        long since = noted != null ? noted.value.getSinceMs() : expiredAtMs;
+        CheckResult recordedExpiry = checks.get(InstanceKey.HEARTBEAT);
+        long since = recordedExpiry != null ? recordedExpiry.value.getSinceMs() : expiredAtMs;
         return state.setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
                 .setOutput("no heartbeat within " + instance.getTtlMs() + " ms")
                 .setSinceMs(since == 0 ? record.modifiedAtMs() : since)

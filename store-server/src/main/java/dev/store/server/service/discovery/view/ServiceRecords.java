@@ -68,14 +68,14 @@ final class ServiceRecords {
             InstanceRecords of = known == null ? new InstanceRecords(instance) : known;
             instanceBytes -= known == null ? 0 : of.sizeBytes();
             switch (kind) {
-                case INSTANCE -> of.definition(current == null ? null : definition(of.key(), current), current);
-                case HEARTBEAT -> of.heartbeat(current, atMs);
+                case INSTANCE -> of.applyDefinition(current == null ? null : definition(of.key(), current), current);
+                case HEARTBEAT -> of.applyHeartbeat(current, atMs);
                 default -> {
                     String check = RecordKey.parts(key, 4).get(3);
                     if (current == null) {
-                        of.checkDeleted(check, revision, atMs);
+                        of.applyCheckDeletion(check, revision, atMs);
                     } else {
-                        of.check(check, CheckRecord.parseFrom(current.value()), current);
+                        of.applyCheck(check, CheckRecord.parseFrom(current.value()), current);
                     }
                 }
             }
@@ -108,7 +108,7 @@ final class ServiceRecords {
             return;
         }
         LiveInstance node = nodes == null ? null : nodes.find(InstanceKey.of(Instances.nodeRef(host)));
-        records.node(node);
+        records.setNode(node);
         lastChange = Math.max(lastChange, revision);
         if (node != null) {
             lastChange = Math.max(lastChange, node.state().getModRevision());
@@ -127,7 +127,7 @@ final class ServiceRecords {
     ServiceSnapshot snapshot(long revision) {
         List<LiveInstance> live = new ArrayList<>(instances.size());
         for (InstanceRecords records : instances.values()) {
-            LiveInstance instance = records.live(revision);
+            LiveInstance instance = records.currentState(revision);
             if (instance != null) {
                 live.add(instance);
             }
