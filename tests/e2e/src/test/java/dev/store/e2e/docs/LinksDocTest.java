@@ -12,12 +12,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that all links and anchors in the docs resolve, and that the ADR index is complete. */
+/** Checks that all links and anchors in the docs resolve, that tables are well-formed, and that the ADR index is complete. */
 class LinksDocTest {
+    private static final Pattern CELL_BORDER = Pattern.compile("(?<!\\\\)\\|");
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
 
     private final List<String> pages = Stream.concat(
-                    Stream.of("ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"), Snippet.pages().stream())
+                    Stream.of("ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"),
+                    Snippet.pages().stream())
             .toList();
 
     @Test
@@ -42,6 +44,20 @@ class LinksDocTest {
             }
         }
         assertThat(links).isGreaterThan(100);
+    }
+
+    @Test
+    void everyTableRowHasAsManyCellsAsTheRowAboveIt() {
+        for (String page : pages) {
+            List<String> lines = MarkdownTable.lines(page);
+            for (int i = 1; i < lines.size(); i++) {
+                if (lines.get(i - 1).startsWith("|") && lines.get(i).startsWith("|")) {
+                    assertThat(CELL_BORDER.split(lines.get(i), -1))
+                            .as("%s, line %d", page, i + 1)
+                            .hasSameSizeAs(CELL_BORDER.split(lines.get(i - 1), -1));
+                }
+            }
+        }
     }
 
     @Test
