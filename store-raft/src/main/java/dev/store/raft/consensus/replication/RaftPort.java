@@ -12,6 +12,7 @@ import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.internals.RatisInternals;
 import dev.store.raft.consensus.leadership.ElectionTimeouts;
 import dev.store.raft.consensus.log.CacheEviction;
+import dev.store.raft.consensus.log.IdleLogWorker;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.transport.KnownEndpoints;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -60,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 5_000;
+    private static final long CLOSE_POLL_MS = 10;
 
     private final RaftGroupId groupId;
     private final RaftPeerId self;
@@ -312,7 +315,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         closing.setDaemon(true);
         closing.start();
         try {
-            closing.join(CLOSE_TIMEOUT_MS);
+            awaitClosed(closing);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -321,6 +324,17 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         IOException thrown = failure.get();
         if (thrown != null) {
             throw thrown;
+        }
+    }
+
+    private void awaitClosed(Thread closing) throws InterruptedException {
+        IdleLogWorker writer = started ? new IdleLogWorker(division.getRaftLog()) : null;
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MS);
+        while (closing.isAlive() && System.nanoTime() - deadline < 0) {
+            closing.join(CLOSE_POLL_MS);
+            if (writer != null) {
+                writer.wakeIfStopping();
+            }
         }
     }
 }
