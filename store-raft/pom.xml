@@ -15,8 +15,8 @@
   <description>The replicated keyspace: state machine, storage, consensus, watch hub</description>
 
   <properties>
-    <!-- These tests mostly wait for elections and timeouts. -->
-    <test.forks>6</test.forks>
+    <!-- Classes run concurrently in one JVM; see junit-platform.properties. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

@@ -154,6 +154,7 @@ public final class Cluster implements AutoCloseable {
                 new ReplicaOptions.Timings(Duration.ofMillis(500), Duration.ofMillis(1_000), Duration.ofSeconds(5)),
                 ReplicaOptions.Storage.DEFAULT,
                 ReplicaOptions.Batching.DEFAULT));
+        partition.attach(options.groupId());
         TestDependencies dependencies = new TestDependencies(new Links(self.name()), stored);
         Node node = new Node(RatisReplica.open(options, dependencies.dependencies()), dependencies);
         nodes.put(self.name(), node);
@@ -168,7 +169,22 @@ public final class Cluster implements AutoCloseable {
     void stop(String name) {
         Node node = nodes.remove(name);
         if (node != null) {
+            if (nodes.isEmpty()) {
+                // Uses up the one attempt to transfer leadership, which would wait for a member that has stopped.
+                node.replica().handOver(Duration.ZERO);
+            }
             node.replica().close();
+        }
+    }
+
+    /** Stops all members, the leader last, without waiting for a leadership transfer. */
+    void stopAll() {
+        List<String> followersFirst = new ArrayList<>();
+        nodes.forEach(
+                (name, node) -> followersFirst.add(node.replica().core().leads() ? followersFirst.size() : 0, name));
+        for (String name : followersFirst) {
+            replica(name).handOver(Duration.ZERO);
+            stop(name);
         }
     }
 
@@ -324,7 +340,8 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         partition.heal();
-        nodes.values().parallelStream().forEach(node -> node.replica().close());
+        partition.detach();
+        stopAll();
     }
 
     /** Delivers RPCs between members directly to the other replica, unless the two are partitioned. */

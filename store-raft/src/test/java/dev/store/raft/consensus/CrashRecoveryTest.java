@@ -32,7 +32,7 @@ class CrashRecoveryTest {
             }
             cluster.putWithRetries("n1", "k", "last");
             assertThat(cluster.read("n1", "k")).isEqualTo("last");
-            List.of("n1", "n2").forEach(cluster::stop);
+            cluster.stopAll();
 
             cluster.restart("n1");
             assertThat(cluster.readLocal("n1", "k")).isEqualTo("last");

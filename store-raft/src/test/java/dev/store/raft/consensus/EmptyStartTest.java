@@ -83,7 +83,7 @@ class EmptyStartTest {
     }
 
     private void loseDiskWhileAllAreDown(Cluster cluster, String value) throws IOException {
-        List.of("n1", "n2", "n3").forEach(cluster::stop);
+        cluster.stopAll();
         Directories.delete(directory.resolve("n3"));
         cluster.start(cluster.address("n3"), cluster.all());
 
@@ -106,7 +106,7 @@ class EmptyStartTest {
     void twoNodesThatLostTheirDisksDoNotFoundANewClusterBesideTheSurvivor() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.putWithRetries("n1", "k", "v");
-            List.of("n1", "n2", "n3").forEach(cluster::stop);
+            cluster.stopAll();
             cluster.restart("n1");
             for (String lost : List.of("n2", "n3")) {
                 Directories.delete(directory.resolve(lost));
@@ -121,7 +121,7 @@ class EmptyStartTest {
     void oneOfTwoVotersIsRefilledUnderItsOldId() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 2)) {
             cluster.putWithRetries("n1", "k", "v");
-            List.of("n1", "n2").forEach(cluster::stop);
+            cluster.stopAll();
             Directories.delete(directory.resolve("n2"));
             cluster.restart("n1");
             cluster.start(cluster.address("n2"), cluster.all());

@@ -72,7 +72,7 @@ class FoundingTest {
                 cluster.replica(name).core().raft().division().getRaftLog().getFlushIndex() >= 0;
         Cluster.await("the first entry", () -> running.stream().anyMatch(hasLog));
         String winner = running.stream().filter(hasLog).findFirst().orElseThrow();
-        running.forEach(cluster::stop);
+        cluster.stopAll();
         cluster.partition().heal();
         return winner;
     }
@@ -87,7 +87,7 @@ class FoundingTest {
         start("n3");
         cluster.putWithRetries("n1", "k", "v");
         String survivor = cluster.leader();
-        List.of("n1", "n2", "n3").forEach(cluster::stop);
+        cluster.stopAll();
 
         List<String> lost = Stream.of("n1", "n2", "n3")
                 .filter(name -> !name.equals(survivor))

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
@@ -22,7 +21,6 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +45,6 @@ class InterruptedCatchUpTest {
 
     @AfterEach
     void stop() {
-        CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
         cluster.close();
     }
 
@@ -55,8 +52,8 @@ class InterruptedCatchUpTest {
     void aNewMemberDoesNotCountAsCaughtUpBecauseItsAppenderFailed() {
         AtomicInteger failures = new AtomicInteger();
         AtomicBoolean addedWithoutEntries = new AtomicBoolean();
-        CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (local, remote, arguments) -> {
-            if (arguments[0] instanceof AppendEntriesRequestProto append
+        cluster.partition().beforeSending(request -> {
+            if (request instanceof AppendEntriesRequestProto append
                     && RaftIds.name(append.getServerRequest().getReplyId().toStringUtf8())
                             .equals("n2")) {
                 if (failures.getAndIncrement() == 0) {
@@ -67,7 +64,6 @@ class InterruptedCatchUpTest {
                     addedWithoutEntries.set(true);
                 }
             }
-            return false;
         });
 
         Cluster.get(addLearner());

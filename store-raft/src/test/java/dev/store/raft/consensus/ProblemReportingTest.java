@@ -28,8 +28,7 @@ class ProblemReportingTest {
             cluster.put("n1", "k", "v");
             cluster.stop("n1");
             cluster.putWithRetries("n2", "k", "acknowledged by n2 and n3");
-            cluster.stop("n2");
-            cluster.stop("n3");
+            cluster.stopAll();
             Directories.delete(directory.resolve("n3"));
 
             cluster.restart("n1");

@@ -123,7 +123,7 @@ class RatisReplicaTest {
             // Simulates a background flush: part of the log is already in the stored state.
             cluster.node("n2").dependencies().keyspace().flush();
 
-            List.of("n1", "n2", "n3").forEach(cluster::stop);
+            cluster.stopAll();
             List.of("n1", "n2", "n3").forEach(cluster::restart);
 
             cluster.leader();

@@ -75,7 +75,7 @@ class RelocationTest {
                             .build());
             change(cluster, MembershipChange.newBuilder().setPromote("n3").build());
             cluster.put("n1", "k", "v");
-            List.of("n1", "n2", "n3").forEach(cluster::stop);
+            cluster.stopAll();
 
             List.of("n1", "n2", "n3").forEach(cluster::move);
             cluster.all().forEach(member -> cluster.start(member, cluster.all()));

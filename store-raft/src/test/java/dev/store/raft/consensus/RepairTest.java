@@ -112,7 +112,7 @@ class RepairTest {
             Harm.fill(cluster, "b");
             assertThat(cluster.read("n1", "b11")).isNotEmpty();
             long revision = cluster.replica("n1").info().revision();
-            List.of("n1", "n2").forEach(cluster::stop);
+            cluster.stopAll();
             assertThat(cluster.restart("n1").replica().core().machine().takeSnapshot())
                     .isNegative();
             cluster.stop("n1");

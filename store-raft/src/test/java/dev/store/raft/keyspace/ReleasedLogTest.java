@@ -31,7 +31,7 @@ class ReleasedLogTest {
                 LogBatch batch = LogBatch.parseFrom(in.readNBytes(size));
                 test.keyspace.apply(new LogPosition(1, entries++), batch);
                 assertThat(test.keyspace.stats().stateHash())
-                        .as("after " + batch)
+                        .as(() -> "after " + batch)
                         .isEqualTo(in.readLong());
             }
             assertThat(entries).isGreaterThan(1_500);
