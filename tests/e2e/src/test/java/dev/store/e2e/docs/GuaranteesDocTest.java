@@ -15,12 +15,14 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that every test that the docs cite exists. */
 class GuaranteesDocTest {
-    private static final Pattern NAMED = Pattern.compile("`(\\w+(?:Test|IT))(?:#(\\w+))?`");
+    private static final Pattern NAMED = Pattern.compile("`([A-Z][a-z]\\w*(?:Test|IT))(?:#(\\w+))?`");
 
     @Test
     void everyTestThatTheDocumentsNameExists() throws IOException {
         int named = 0;
-        for (String document : List.of("docs/reference/guarantees.md", "ARCHITECTURE.md")) {
+        List<String> documents = new ArrayList<>(Snippet.pages());
+        documents.add("ARCHITECTURE.md");
+        for (String document : documents) {
             Matcher matcher = NAMED.matcher(String.join("\n", MarkdownTable.lines(document)));
             while (matcher.find()) {
                 named++;
