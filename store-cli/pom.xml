@@ -195,12 +195,11 @@
             </goals>
             <configuration>
               <target>
-                <!-- Copy this jar last: bin/store treats its presence as a finished build. -->
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
-                <!-- Delete the class archives of the previous jars. bin/store creates new ones. -->
-                <delete>
-                  <fileset dir="${project.build.directory}/dist" includes="store-*" excludes="*/**"/>
-                </delete>
+                <!-- Hands the finished jars to bin/store. -->
+                <exec executable="bash" dir="${project.basedir}/.." failonerror="true" failifexecutionfails="false">
+                  <arg line="bin/build --record ${project.artifactId} ${maven.build.timestamp}"/>
+                </exec>
               </target>
             </configuration>
           </execution>

@@ -217,62 +217,6 @@
       <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- The OTLP messages that a trace collector receives. -->
-    <dependency>
-      <groupId>io.opentelemetry.proto</groupId>
-      <artifactId>opentelemetry-proto</artifactId>
-      <version>${opentelemetry.proto.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Creates test certificates. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- An xDS client for tests. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-xds</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Envoy's complete API with its field constraints, for tests. It is far too large for the server, which implements a
-         subset. -->
-    <dependency>
-      <groupId>io.envoyproxy.controlplane</groupId>
-      <artifactId>api</artifactId>
-      <version>${envoy-api.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Benchmarks of package-private classes are next to their tests. `bin/bench micro` runs them. -->
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For tests that the build's rules reject violations. Its XPath library is excluded, because it would replace the JDK's. -->
-    <dependency>
-      <groupId>com.puppycrawl.tools</groupId>
-      <artifactId>checkstyle</artifactId>
-      <version>${checkstyle.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>net.sf.saxon</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.reflections</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -355,8 +299,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>${console.groups}</excludeGroupIds>
-              <!-- RocksDB is added below, without the native libraries of platforms that the launcher does not support. -->
-              <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
@@ -406,11 +348,15 @@
             </goals>
             <configuration>
               <target>
-                <jar destfile="${project.build.directory}/dist/lib/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2026 12:00 AM">
-                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="META-INF/MANIFEST.MF,*.dll,*-musl.so,*linux32*,*ppc64le*,*s390x*,*riscv64*"/>
-                </jar>
-                <!-- Copy this jar last: bin/store treats its presence as a finished build. -->
+                <java sourcefile="${project.basedir}/../store-dist/src/build/TrimJars.java" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.build.directory}/dist/lib"/>
+                </java>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
+                <!-- Hands the finished jars to bin/store. -->
+                <exec executable="bash" dir="${project.basedir}/.." failonerror="true" failifexecutionfails="false">
+                  <arg line="bin/build --record ${project.artifactId} ${maven.build.timestamp}"/>
+                </exec>
               </target>
             </configuration>
           </execution>
@@ -418,4 +364,75 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Maven downloads test libraries even if it skips the tests. With this profile, the first start does without them. -->
+    <profile>
+      <id>test-libraries</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- The OTLP messages that a trace collector receives. -->
+        <dependency>
+          <groupId>io.opentelemetry.proto</groupId>
+          <artifactId>opentelemetry-proto</artifactId>
+          <version>${opentelemetry.proto.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Creates test certificates. -->
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-pkitesting</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- An xDS client for tests. -->
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-xds</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- Envoy's complete API with its field constraints, for tests. It is far too large for the server, which implements a
+             subset. -->
+        <dependency>
+          <groupId>io.envoyproxy.controlplane</groupId>
+          <artifactId>api</artifactId>
+          <version>${envoy-api.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- Benchmarks of package-private classes are next to their tests. `bin/bench micro` runs them. -->
+        <dependency>
+          <groupId>org.openjdk.jmh</groupId>
+          <artifactId>jmh-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- For tests that the build's rules reject violations. Its XPath library is excluded, because it would replace the JDK's. -->
+        <dependency>
+          <groupId>com.puppycrawl.tools</groupId>
+          <artifactId>checkstyle</artifactId>
+          <version>${checkstyle.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>net.sf.saxon</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.reflections</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

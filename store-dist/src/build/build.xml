@@ -18,16 +18,11 @@
     <copy todir="${layout}/conf">
       <fileset dir="${checkout}/deploy" includes="systemd/*,prometheus/*,grafana/*" excludes="**/*-test.yml"/>
     </copy>
-    <copy todir="${layout}/lib/server">
-      <fileset dir="${checkout}/store-server/target/dist/lib" includes="*.jar"/>
-    </copy>
-    <copy todir="${layout}/lib">
-      <fileset dir="${checkout}/store-cli/target/dist" includes="lib*/*.jar"/>
-      <globmapper from="lib*" to="cli*"/>
-    </copy>
-    <copy todir="${layout}/lib/kubernetes">
-      <fileset dir="${checkout}/store-kubernetes/target/dist/lib" includes="*.jar"/>
-    </copy>
+    <exec executable="bash" failonerror="true">
+      <arg file="${module}/src/build/collect-jars.sh"/>
+      <arg file="${checkout}"/>
+      <arg file="${layout}/lib"/>
+    </exec>
     <chmod dir="${layout}/bin" includes="*" perm="755"/>
 
     <!-- The launcher uses a class archive only with the build that it was made from. -->

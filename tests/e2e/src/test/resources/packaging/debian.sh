@@ -77,6 +77,9 @@ dpkg-deb --raw-extract "$package" next
 sed -i 's/^Version: .*/&.1/' next/DEBIAN/control
 rm next/DEBIAN/md5sums
 for jar in next/usr/lib/store/package/lib/server/*.jar; do mv "$jar" "${jar%.jar}.1.jar"; done
+for jar in next/usr/lib/store/package/lib/*/*.jar; do
+  [ -e "$jar" ] || ln -sf "../server/$(basename "$jar" .jar).1.jar" "$jar"
+done
 dpkg-deb -Znone --build next next.deb
 rm -r next
 prints "Run 'systemctl restart store' on one server at a time" dpkg -i next.deb

@@ -33,9 +33,9 @@ class LauncherFlagsTest {
         Files.writeString(bin.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
         Files.setPosixFilePermissions(bin.resolve("java"), PosixFilePermissions.fromString("rwx------"));
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
-        for (String module : List.of("store-server", "store-cli")) {
-            Path lib = Files.createDirectories(home.resolve(module).resolve("target/dist/lib"));
-            Files.createFile(lib.resolve(module + "-1.jar"));
+        for (String part : List.of("server", "cli")) {
+            Path lib = Files.createDirectories(home.resolve("lib").resolve(part));
+            Files.createFile(lib.resolve("store-" + part + "-1.jar"));
         }
     }
 

@@ -53,6 +53,9 @@ final class Shell {
         environment.put("STORE_LOCAL_DIR", directory.resolve("cluster").toString());
         environment.put("STORE_ENDPOINTS", endpoints);
         environment.put("STORE_TIMEOUT", "60s");
+        // So few short-lived processes repay neither a class archive nor the optimizing compiler.
+        environment.put("STORE_TRAINING", "off");
+        environment.merge("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1", (inherited, own) -> inherited + " " + own);
         return new Job(builder.start(), output);
     }
 

@@ -56,6 +56,7 @@ final class NodeProcess {
                 .keySet()
                 .removeIf(variable -> variable.startsWith("STORE_")
                         && !variable.equals("STORE_SERVER_JVM_OPTS")
+                        && !variable.equals("STORE_TRAINING")
                         && !variable.equals("STORE_JIT"));
         ProcessHandle process = builder.start().toHandle();
         PidFile.write(node, process);

@@ -94,7 +94,7 @@ class NewcomerIT {
                 set -e
                 bin/store --version
                 moved=$PWD/moved && mkdir "$moved" && cd "$(dirname bin/store)/.."
-                cp -a --parents bin lib/cli lib/build-id "$moved" && cd "$moved" && touch now
+                cp -aL --parents bin lib/cli lib/build-id "$moved" && cd "$moved" && touch now
                 (cd bin && ./store --version)
                 find lib/cli -name 'classes-*' ! -name '*.home' -newer now
                 """);

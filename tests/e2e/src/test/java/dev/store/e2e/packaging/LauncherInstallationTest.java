@@ -159,39 +159,15 @@ class LauncherInstallationTest {
     }
 
     @Test
-    void aCheckoutRebuildsJarsOfAnOlderVersion() throws Exception {
-        Path checkout = copyLauncher("checkout");
-        Path lib = checkout.resolve("store-cli/target/dist/lib");
-        createJar(lib.resolve("store-cli-1.0.jar"));
-        Files.writeString(checkout.resolve("pom.xml"), "<project>\n  <version>2.0</version>\n</project>\n");
-        Script.write(root.resolve("jdk/bin/javac"), "");
-        Script.write(root.resolve("maven/mvn"), "cd '" + lib + "' && mv store-cli-1.0.jar store-cli-2.0.jar\n");
-        environment.put("PATH", root.resolve("maven") + ":" + System.getenv("PATH"));
+    void withoutTrainingOnlyAPreparedArchiveIsUsed() throws Exception {
+        environment.put("STORE_TRAINING", "off");
+        assertThat(run(home, "server").output()).contains("ServerMain").doesNotContain("archive of");
 
-        assertThat(run(checkout, "get", "k").output()).contains("building on first use", "store-cli-2.0.jar");
-        assertThat(run(checkout, "get", "k").output())
-                .contains("store-cli-2.0.jar")
-                .doesNotContain("building");
-    }
+        run(home, "server", "prepare");
+        assertThat(run(home, "server").output()).contains("archive of 1.0");
 
-    @Test
-    void aCheckoutBuildsTheSyncSeparately() throws Exception {
-        Path checkout = copyLauncher("checkout");
-        Path log = checkout.resolve("target/first-build.log");
-        Files.writeString(checkout.resolve("pom.xml"), "<version>2.0</version>\n");
-        Script.write(root.resolve("jdk/bin/javac"), "");
-        Script.write(root.resolve("maven/mvn"), "echo \"$*\"; exit 1\n");
-        environment.put("PATH", root.resolve("maven") + ":" + System.getenv("PATH"));
-
-        run(checkout, "cluster", "start");
-        assertThat(log).content().contains("-pl store-server,store-cli -am");
-        run(checkout, "kubernetes", "sync");
-        assertThat(log).content().contains("-pl store-kubernetes -am");
-
-        createJar(checkout.resolve("store-kubernetes/target/dist/lib/store-kubernetes-2.0.jar"));
-        assertThat(run(checkout, "kubernetes", "sync").output())
-                .contains("store-kubernetes-2.0.jar", "SyncMain")
-                .doesNotContain("building");
+        environment.put("STORE_TRAINING", "no");
+        assertRefused(run(home, "server"), "STORE_TRAINING is no (expected: on or off)");
     }
 
     @Test

@@ -70,6 +70,22 @@ class PackagesIT {
     }
 
     @Test
+    void theTarballHoldsEachJarOnce() {
+        StoreCommand.Result listing = new StoreCommand(
+                        distribution,
+                        directory,
+                        Map.of("TARBALL", distribution.tarball().toString()))
+                .shell("tar -tvzf \"$TARBALL\"");
+
+        assertThat(listing.output().lines())
+                .filteredOn(line -> line.startsWith("-") && line.endsWith(".jar"))
+                .map(line -> line.substring(line.lastIndexOf('/')))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
+        assertThat(distribution.tarball().toFile().length()).isLessThan(115_000_000);
+    }
+
+    @Test
     void theSbomNamesExactlyTheBundledJars() throws IOException {
         try (Stream<Path> files = Files.walk(distribution.layout().resolve("lib"))) {
             Set<String> bundled = files.map(file -> file.getFileName().toString())
