@@ -20,6 +20,7 @@
   <modules>
     <module>static-checks.xml</module>
     <module>store-api</module>
+    <module>store-server/adapter-protos</module>
     <module>store-raft</module>
     <module>store-server</module>
     <module>store-cli</module>
@@ -43,6 +44,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- When to build sources jars, Javadoc and the Maven repository directory. Set by dist, full and long. -->
     <repository.phase>none</repository.phase>
+    <!-- When to run the static checks. Set by lint. -->
+    <lint.phase>none</lint.phase>
 
     <!-- Runtime libraries. -->
     <ratis.version>3.3.0</ratis.version>
@@ -533,6 +536,9 @@
             <argLine>${test.jvm}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Print only failures and totals. The tests' own output is in target/surefire-reports. -->
+            <printSummary>false</printSummary>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -619,6 +625,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -701,63 +708,56 @@
   </build>
 
   <profiles>
+    <!-- -Plint: also the static checks of Java code. `.ci/run lint` requires them. -->
     <profile>
-      <id>strict</id>
-      <activation>
-        <property>
-          <name>!fast</name>
-        </property>
-      </activation>
+      <id>lint</id>
+      <properties>
+        <lint.phase>verify</lint.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <!-- Disabled lints: processing (annotations that no processor claims, such as JUnit's), path (third-party
-                     manifests that name missing jars), and try (resources that are declared only to be closed). -->
-                <arg>-Xlint:all,-processing,-path,-try</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
             <executions>
+              <!-- Compiles the hand-written sources again, into a directory that nothing runs. Generated code is not
+                   checked: it comes from the class path. -->
               <execution>
-                <!-- Recompile the classes of a -Dfast build, which skipped the static checks. -->
-                <id>recompile-after-fast</id>
-                <phase>initialize</phase>
+                <id>lint</id>
+                <phase>verify</phase>
                 <goals>
-                  <goal>run</goal>
+                  <goal>testCompile</goal>
                 </goals>
                 <configuration>
-                  <target>
-                    <available file="${project.build.directory}/compiled-fast" property="compiled.fast"/>
-                    <delete>
-                      <fileset dir="${project.build.directory}" erroronmissingdir="false">
-                        <include name="compiled-fast"/>
-                        <include name="*classes/**/*.class" if="compiled.fast"/>
-                      </fileset>
-                    </delete>
-                  </target>
+                  <skip>false</skip>
+                  <compileSourceRoots>
+                    <root>${project.build.sourceDirectory}</root>
+                    <root>${project.build.testSourceDirectory}</root>
+                    <root>${root}/config/test-seeds/java</root>
+                  </compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/lint/classes</outputDirectory>
+                  <generatedTestSourcesDirectory>${project.build.directory}/lint/generated</generatedTestSourcesDirectory>
+                  <compilerArgs>
+                    <!-- Disabled lints: processing (annotations that no processor claims, such as JUnit's), path (third-party
+                         manifests that name missing jars), and try (resources that are declared only to be closed). -->
+                    <arg>-Xlint:all,-processing,-path,-try</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.self="override">
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
                 </configuration>
               </execution>
             </executions>
@@ -772,45 +772,6 @@
       <properties>
         <repository.phase>package</repository.phase>
       </properties>
-    </profile>
-
-    <!-- -Dfast: compiles and tests without static checks, for quick iteration. A change must still pass a full verify. -->
-    <profile>
-      <id>fast</id>
-      <activation>
-        <property>
-          <name>fast</name>
-        </property>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <japicmp.skip>true</japicmp.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>mark-fast</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <touch file="${project.build.directory}/compiled-fast" mkdirs="true"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
 
     <!-- -Pfull: also the other process tests, and the tests that need other programs. -->

@@ -45,7 +45,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>validate</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -78,7 +78,7 @@
         <executions>
           <execution>
             <id>style</id>
-            <phase>validate</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>

@@ -101,7 +101,7 @@
           <!-- The state machine must be deterministic: no clocks, random numbers or unordered collections. -->
           <execution>
             <id>deterministic</id>
-            <phase>process-classes</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>

@@ -32,6 +32,11 @@
       <artifactId>store-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-adapter-protos</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>

@@ -135,7 +135,7 @@
         <version>${japicmp.version}</version>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>cmp</goal>
             </goals>

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.spring;
-
-import org.jspecify.annotations.NullMarked;

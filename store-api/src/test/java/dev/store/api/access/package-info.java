@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.api.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.api.configuration;
-
-import org.jspecify.annotations.NullMarked;

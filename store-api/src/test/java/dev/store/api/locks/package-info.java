@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.api.locks;
-
-import org.jspecify.annotations.NullMarked;

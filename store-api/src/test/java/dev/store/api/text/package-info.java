@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.api.text;
-
-import org.jspecify.annotations.NullMarked;

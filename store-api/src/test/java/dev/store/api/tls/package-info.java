@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.api.tls;
-
-import org.jspecify.annotations.NullMarked;

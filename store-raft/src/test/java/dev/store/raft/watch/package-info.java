@@ -1,5 +1,0 @@
-/** Tests of the watch hub. */
-@NullMarked
-package dev.store.raft.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.compat.etcd;
-
-import org.jspecify.annotations.NullMarked;

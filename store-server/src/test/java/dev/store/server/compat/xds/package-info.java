@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.compat.xds;
-
-import org.jspecify.annotations.NullMarked;

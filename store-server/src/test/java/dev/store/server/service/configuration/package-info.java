@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.service.configuration;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.store.server.service.locks;
-
-import org.jspecify.annotations.NullMarked;
