@@ -51,35 +51,33 @@
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The version that grpc-netty needs, for all Netty modules. Armeria asks for an older one. -->
-    <netty.version>4.2.17.Final</netty.version>
-    <armeria.version>1.36.0</armeria.version>
-    <grpc.version>1.85.1</grpc.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <armeria.version>1.40.0</armeria.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The newest published OkHttp transport. It runs on the gRPC core of grpc.version. -->
     <grpc.okhttp.version>1.82.2</grpc.okhttp.version>
     <!-- The newest code generator published as a binary; its output runs on grpc.version. -->
     <grpc.codegen.version>1.83.0</grpc.codegen.version>
     <!-- protoc and protobuf-java always have the same version. -->
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <guava.version>33.6.0-android</guava.version>
     <googleapis.protos.version>2.81.0</googleapis.protos.version>
     <!-- The version that grpc.okhttp.version was built with. -->
     <okio.version>3.4.0</okio.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <!-- One version for all Jackson modules, which parse JSON and TOML and support the schema validator. -->
-    <jackson.version>2.23.0</jackson.version>
-    <!-- Shared by the server's Jackson 2 and fabric8's Jackson 3. The SBOM names only one version. -->
-    <jackson.annotations.version>2.23</jackson.annotations.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- The last release series that works with Jackson 2. -->
     <json-schema.version>2.0.8</json-schema.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <diff.version>4.12</diff.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <diff.version>4.18</diff.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jwt.version>10.11.1</jwt.version>
     <!-- The newest version for which all needed modules were available. -->
     <prometheus.version>1.5.0</prometheus.version>
@@ -259,24 +257,11 @@
         <version>${snakeyaml.engine.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-annotations</artifactId>
-        <version>${jackson.annotations.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-core</artifactId>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-databind</artifactId>
-        <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.dataformat</groupId>
-        <artifactId>jackson-dataformat-toml</artifactId>
-        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>
