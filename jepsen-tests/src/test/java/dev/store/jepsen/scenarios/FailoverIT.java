@@ -25,6 +25,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class FailoverIT {
     private static final Duration WAIT = Await.TIMEOUT;
 
+    /** A handover takes about 0.1 s. The rest is room for a busy machine. */
+    private static final Duration MAX_HANDOVER_GAP = Duration.ofSeconds(5);
+
+    /** An election takes about 1 s. The rest is room for split votes and a busy machine. */
+    private static final Duration MAX_ELECTION_GAP = Duration.ofSeconds(8);
+
     private final HistoryRecorder recorder = SavedHistory.newRecorder();
 
     @Test
@@ -38,7 +44,7 @@ class FailoverIT {
 
         System.out.println("longest gap between acknowledged writes, SIGTERM of the leader: " + gap.toMillis() + " ms");
         assertThat(leader.logTail(200)).contains("leadership transferred");
-        assertThat(gap).isLessThan(Duration.ofSeconds(30));
+        assertThat(gap).isLessThan(MAX_HANDOVER_GAP);
     }
 
     @Test
@@ -51,7 +57,7 @@ class FailoverIT {
         });
 
         System.out.println("longest gap between acknowledged writes, SIGKILL of the leader: " + gap.toMillis() + " ms");
-        assertThat(gap).isLessThan(Duration.ofSeconds(30));
+        assertThat(gap).isLessThan(MAX_ELECTION_GAP);
     }
 
     private Duration gapWhile(Cluster cluster, String prefix, Runnable change) {

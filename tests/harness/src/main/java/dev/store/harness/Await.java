@@ -2,7 +2,6 @@ package dev.store.harness;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -14,7 +13,7 @@ public final class Await {
      */
     public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration INTERVAL = Duration.ofMillis(20);
 
     private Await() {}
 
@@ -26,6 +25,10 @@ public final class Await {
      * @throws HarnessException at the deadline, with the probe's last exception as its cause
      */
     public static <T> T value(Duration limit, String what, Supplier<Optional<T>> probe) {
+        return value(limit, INTERVAL, what, probe);
+    }
+
+    private static <T> T value(Duration limit, Duration interval, String what, Supplier<Optional<T>> probe) {
         long deadline = System.nanoTime() + limit.toNanos();
         RuntimeException last = null;
         do {
@@ -43,7 +46,7 @@ public final class Await {
             if (Thread.currentThread().isInterrupted()) {
                 throw new HarnessException("interrupted while waiting for " + what, last);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(interval.toNanos());
         } while (System.nanoTime() < deadline);
         throw new HarnessException(
                 "waiting for " + what + " timed out after " + limit + (last == null ? "" : ": " + last), last);
@@ -62,6 +65,11 @@ public final class Await {
 
     /** Polls until the probe returns true. */
     public static void until(Duration limit, String what, Supplier<Boolean> probe) {
-        value(limit, what, () -> probe.get() ? Optional.of(true) : Optional.empty());
+        until(limit, INTERVAL, what, probe);
+    }
+
+    /** Polls at a longer interval, for a probe that is expensive. */
+    public static void until(Duration limit, Duration interval, String what, Supplier<Boolean> probe) {
+        value(limit, interval, what, () -> probe.get() ? Optional.of(true) : Optional.empty());
     }
 }

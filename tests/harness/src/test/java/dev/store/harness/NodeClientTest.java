@@ -24,9 +24,6 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that calls and streams of a node client fail properly after all nodes have been killed. */
 @Timeout(60)
 class NodeClientTest {
-    /** gRPC shuts down its shared threads one second after their last user has closed. */
-    private static final Duration LONGER_THAN_SHARED_THREADS_LIVE = Duration.ofMillis(1_500);
-
     private Server node;
     private FaultProxy link;
 
@@ -56,7 +53,7 @@ class NodeClientTest {
         Await.until(
                 Await.TIMEOUT, "the loss of the connection", () -> channel.getState(false) != ConnectivityState.READY);
         client.close();
-        Await.sleep(LONGER_THAN_SHARED_THREADS_LIVE);
+        awaitExitOfSharedThreads();
         slow.goesOn.complete(null);
 
         assertThat(slow.reported.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
@@ -69,12 +66,21 @@ class NodeClientTest {
         first.goesOn.complete(null);
         client.close();
         first.reported.join();
-        Await.sleep(LONGER_THAN_SHARED_THREADS_LIVE);
+        awaitExitOfSharedThreads();
 
         Slow later = new Slow();
         client.watch().watch(later);
 
         assertThat(later.reported.orTimeout(30, TimeUnit.SECONDS).join()).isNotNull();
+    }
+
+    /** gRPC shuts down its shared executor after the last user has closed. A client that depended on it then breaks. */
+    private static void awaitExitOfSharedThreads() {
+        Await.until(
+                Duration.ofSeconds(30),
+                "the exit of gRPC's shared threads",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("grpc-default-executor")));
     }
 
     /** Returns a client whose watcher has received its first response. */

@@ -161,19 +161,18 @@ class KubernetesIT {
         long old = version(api.create(maps, configMap("old")));
         api.create(maps, configMap("new"));
 
-        Await.until(Await.TIMEOUT, "status 410 for a compacted version", () -> {
-            Await.sleep(Duration.ofSeconds(1));
-            return api.get(maps + "?resourceVersionMatch=Exact&resourceVersion=" + old)
-                            .statusCode()
-                    == 410;
-        });
+        Await.until(
+                Await.TIMEOUT,
+                Duration.ofSeconds(1),
+                "status 410 for a compacted version",
+                () -> api.get(maps + "?resourceVersionMatch=Exact&resourceVersion=" + old)
+                                .statusCode()
+                        == 410);
         // kube-apiserver announces a compaction just before it asks for it.
-        Await.until(Duration.ofMinutes(1), "the compaction in Store", () -> {
-            Await.sleep(Duration.ofSeconds(3));
-            return store.shell("bin/store get /registry/configmaps/compaction/old --rev " + old)
-                    .output()
-                    .contains("compaction revision");
-        });
+        Await.until(Duration.ofMinutes(1), Duration.ofSeconds(3), "the compaction in Store", () -> store.shell(
+                        "bin/store get /registry/configmaps/compaction/old --rev " + old)
+                .output()
+                .contains("compaction revision"));
     }
 
     @Test
