@@ -28,6 +28,11 @@
       <artifactId>store-raft</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-test-harness</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
@@ -131,7 +136,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <!-- bin/bench takes everything else from the server's distribution. -->
-              <includeArtifactIds>jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli</includeArtifactIds>
+              <includeArtifactIds>store-test-harness,jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli</includeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>

@@ -91,19 +91,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the build order: StarterIT runs bin/store. -->
     <dependency>
       <groupId>dev.store</groupId>
-      <artifactId>store-cli</artifactId>
+      <artifactId>store-test-harness</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 
@@ -164,4 +156,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- StarterIT needs the distribution to be built first. -->
+  <profiles>
+    <profile>
+      <id>full</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.store</groupId>
+          <artifactId>store-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -119,6 +119,7 @@
   <subpackage name="spring" strategyOnMismatch="allowed">
     <allow pkg="dev.store.spring"/>
     <!-- Tests only. -->
+    <allow pkg="dev.store.harness"/>
     <allow pkg="dev.store.testing"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>

@@ -2,7 +2,6 @@ package dev.store.bench;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ConsulCluster;
-import dev.store.bench.cluster.Executables;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.consul.BlockingQueryBenchmark;
@@ -10,6 +9,7 @@ import dev.store.bench.consul.LabeledResult;
 import dev.store.bench.consul.ResolveBenchmark;
 import dev.store.bench.load.LoadPlan;
 import dev.store.bench.stats.MarkdownTable;
+import dev.store.harness.ExternalCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +60,8 @@ final class ConsulCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path program = consul == null ? Executables.onPath("consul").orElse(null) : consul;
+        Path program =
+                consul == null ? ExternalCommand.find("consul").findFirst().orElse(null) : consul;
         List<String> systems = program == null ? List.of(STORE) : List.of(STORE, CONSUL);
         if (program == null) {
             System.err.println("bench: consul is not on the PATH; measuring only Store");

@@ -1,7 +1,6 @@
 package dev.store.bench;
 
 import dev.store.api.text.HostPort;
-import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.DnsWorkload;
 import dev.store.bench.load.LoadDriver;
@@ -12,6 +11,7 @@ import dev.store.bench.load.Workload;
 import dev.store.bench.load.Workloads;
 import dev.store.bench.stats.MarkdownTable;
 import dev.store.bench.stats.Measurement;
+import dev.store.harness.CliCluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

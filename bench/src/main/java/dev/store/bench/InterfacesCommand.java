@@ -1,9 +1,9 @@
 package dev.store.bench;
 
-import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.propagation.PropagationBenchmark;
 import dev.store.bench.propagation.PropagationDelay;
 import dev.store.bench.stats.MarkdownTable;
+import dev.store.harness.CliCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.store.bench;
 
-import dev.store.bench.cluster.CliCluster;
 import dev.store.bench.load.Connections;
 import dev.store.bench.xds.EndpointWriter;
 import dev.store.bench.xds.ProxyFleet;
+import dev.store.harness.CliCluster;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

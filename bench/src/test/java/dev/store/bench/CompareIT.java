@@ -64,7 +64,7 @@ class CompareIT {
                     .hasSize(2)
                     .noneMatch(line -> line.contains("no equivalent"));
         }
-        assertThat(comparison.page()).contains("<svg").contains("store-etcd");
+        assertThat(comparison.page()).contains("<table").contains("store-etcd");
         assertThat(comparison.json()).contains("\"ratio_to_base\"");
     }
 }

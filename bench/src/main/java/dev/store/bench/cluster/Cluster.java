@@ -1,15 +1,20 @@
 package dev.store.bench.cluster;
 
-import dev.store.api.internal.FreePorts;
+import dev.store.harness.Await;
+import dev.store.harness.HarnessException;
+import dev.store.harness.Node;
+import dev.store.harness.PeerProcess;
+import dev.store.harness.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,13 +22,13 @@ import java.util.stream.Stream;
 /** A fresh cluster of real processes on loopback. Its temporary directory is deleted when it is closed. */
 public abstract class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(90);
-    private static final long POLL_NANOS = 50_000_000;
+    private static final Duration STOP = Duration.ofSeconds(30);
 
     private final Path directory;
     private final List<Integer> ports;
     private final int portsEach;
     private final List<String> endpoints;
-    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<PeerProcess> nodes = new ArrayList<>();
     private final Thread cleanup = new Thread(this::destroy, "bench-cluster-cleanup");
     private boolean destroyed;
 
@@ -35,7 +40,7 @@ public abstract class Cluster implements AutoCloseable {
             throw new UncheckedIOException("cannot create a temporary directory", e);
         }
         this.portsEach = portsEach;
-        ports = FreePorts.take(portsEach * size);
+        ports = Stream.generate(Ports::free).limit((long) portsEach * size).toList();
         endpoints = IntStream.range(0, size)
                 .mapToObj(node -> "127.0.0.1:" + port(node, 0))
                 .toList();
@@ -49,7 +54,7 @@ public abstract class Cluster implements AutoCloseable {
 
     /** Returns the process ids of the running nodes, in the order of their endpoints. */
     public final List<Long> pids() {
-        return nodes.stream().filter(NodeProcess::isAlive).map(NodeProcess::pid).toList();
+        return nodes.stream().filter(PeerProcess::isAlive).map(PeerProcess::pid).toList();
     }
 
     /** Returns the directory that holds the files of all nodes. */
@@ -59,32 +64,25 @@ public abstract class Cluster implements AutoCloseable {
 
     /** Throws if a node has exited. */
     public final void checkAlive() {
-        nodes.forEach(NodeProcess::checkAlive);
+        nodes.forEach(PeerProcess::requireRunning);
     }
 
     /** Waits for a leader and returns its node number. */
     public final int leader() {
-        long deadline = System.nanoTime() + START.toNanos();
-        while (System.nanoTime() < deadline) {
-            for (int node = 0; node < endpoints.size(); node++) {
-                if (role(node) == Role.LEADER) {
-                    return node;
-                }
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        throw new ClusterException("no leader after " + START.toSeconds() + " s" + logs());
+        return await(() -> IntStream.range(0, size())
+                .filter(node -> role(node) == Role.LEADER)
+                .boxed()
+                .findFirst());
     }
 
     /** Kills a node with SIGKILL. */
     public final void kill(int node) {
-        nodes.get(node).close();
+        nodes.get(node).kill();
     }
 
     /** Sends SIGTERM to all nodes and waits until they have exited. */
     public final void stop() {
-        nodes.forEach(NodeProcess::terminate);
-        nodes.forEach(NodeProcess::awaitExit);
+        nodes.stream().map(node -> node.terminate(STOP)).toList().forEach(CompletableFuture::join);
         nodes.clear();
     }
 
@@ -94,7 +92,8 @@ public abstract class Cluster implements AutoCloseable {
             Path own = directory.resolve(name(node));
             try {
                 Files.createDirectories(own);
-                nodes.add(NodeProcess.start(name(node), own, command(node, own)));
+                NodeCommand command = command(node, own);
+                nodes.add(PeerProcess.start(command.arguments(), command.environment(), own.resolve("node.log")));
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot start node " + name(node) + " in " + own, e);
             }
@@ -103,15 +102,18 @@ public abstract class Cluster implements AutoCloseable {
 
     /** Waits until each node knows the leader. */
     public final void awaitReady() {
-        long deadline = System.nanoTime() + START.toNanos();
-        for (int node = 0; node < endpoints.size(); node++) {
-            while (role(node) == Role.UNKNOWN) {
-                checkAlive();
-                if (System.nanoTime() > deadline) {
-                    throw new ClusterException("no leader after " + START.toSeconds() + " s" + logs());
-                }
-                LockSupport.parkNanos(POLL_NANOS);
-            }
+        IntStream.range(0, size())
+                .forEach(node -> await(() -> {
+                    checkAlive();
+                    return Optional.of(role(node)).filter(role -> role != Role.UNKNOWN);
+                }));
+    }
+
+    private <T> T await(Supplier<Optional<T>> probe) {
+        try {
+            return Await.value(START, "a leader", probe);
+        } catch (HarnessException e) {
+            throw new HarnessException(e.getMessage() + logs(), e);
         }
     }
 
@@ -165,7 +167,7 @@ public abstract class Cluster implements AutoCloseable {
 
     /** Returns the last log lines of each node. */
     public final String logs() {
-        return "; last log lines:\n" + nodes.stream().map(NodeProcess::logTail).collect(Collectors.joining("\n--\n"));
+        return "; last log lines:\n" + nodes.stream().map(PeerProcess::logTail).collect(Collectors.joining("\n--\n"));
     }
 
     private synchronized void destroy() {
@@ -173,13 +175,7 @@ public abstract class Cluster implements AutoCloseable {
             return;
         }
         destroyed = true;
-        nodes.forEach(NodeProcess::close);
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + directory, e);
-        }
+        nodes.forEach(PeerProcess::close);
+        Node.deleteTree(directory);
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.bench.cluster;
 
+import dev.store.harness.HarnessException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -77,7 +78,7 @@ public final class ConsulCluster extends Cluster {
             return Role.UNKNOWN;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ClusterException("interrupted while asking " + name(node) + " for its leader");
+            throw new HarnessException("interrupted while asking " + name(node) + " for its leader");
         }
     }
 }

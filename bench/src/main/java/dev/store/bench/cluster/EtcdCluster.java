@@ -1,9 +1,12 @@
 package dev.store.bench.cluster;
 
+import dev.store.harness.ExternalCommand;
+import dev.store.harness.HarnessException;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +28,13 @@ public final class EtcdCluster extends Cluster {
 
     /** Returns the path of the etcd binary, if it is on the {@code PATH}. */
     public static Optional<Path> find() {
-        return Executables.onPath("etcd");
+        return ExternalCommand.find("etcd").findFirst();
     }
 
     /** Starts a cluster and waits until each node knows the leader. */
     public static EtcdCluster start(int size) {
         Path program = find().orElseThrow(
-                        () -> new ClusterException("no etcd on the PATH; run bench/build-etcd, or install etcd"));
+                        () -> new HarnessException("no etcd on the PATH; run bench/build-etcd, or install etcd"));
         return started(new EtcdCluster(program, size));
     }
 
@@ -41,19 +44,23 @@ public final class EtcdCluster extends Cluster {
                 .mapToObj(i -> name(i) + "=" + peerUrl(i))
                 .collect(Collectors.joining(","));
         String clientUrl = "http://" + endpoints().get(node);
-        return new NodeCommand(
-                List.of(
-                        program.toString(),
-                        "--name=" + name(node),
-                        "--data-dir=" + own.resolve("data"),
-                        "--listen-client-urls=" + clientUrl,
-                        "--advertise-client-urls=" + clientUrl,
-                        "--listen-peer-urls=" + peerUrl(node),
-                        "--initial-advertise-peer-urls=" + peerUrl(node),
-                        "--initial-cluster=" + members,
-                        "--initial-cluster-token=" + directory().getFileName(),
-                        OPTIONS),
-                Map.of());
+        // Do not inherit settings that the shell has for another etcd.
+        List<String> words = new ArrayList<>(List.of("env"));
+        System.getenv().keySet().stream()
+                .filter(variable -> variable.startsWith("ETCD_"))
+                .forEach(variable -> words.addAll(List.of("-u", variable)));
+        words.addAll(List.of(
+                program.toString(),
+                "--name=" + name(node),
+                "--data-dir=" + own.resolve("data"),
+                "--listen-client-urls=" + clientUrl,
+                "--advertise-client-urls=" + clientUrl,
+                "--listen-peer-urls=" + peerUrl(node),
+                "--initial-advertise-peer-urls=" + peerUrl(node),
+                "--initial-cluster=" + members,
+                "--initial-cluster-token=" + directory().getFileName(),
+                OPTIONS));
+        return new NodeCommand(words, Map.of());
     }
 
     @Override

@@ -3,8 +3,9 @@ package dev.store.bench.cluster;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
+import dev.store.harness.Distribution;
+import dev.store.harness.Shell;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,9 +17,6 @@ import java.util.stream.IntStream;
 
 /** A cluster of Store nodes, started with {@code bin/store} as users start them. */
 public final class LocalCluster extends Cluster {
-    /** The launcher of the packaged layout, relative to the checkout. */
-    static final String LAUNCHER = "store-dist/target/store/bin/store";
-
     private final Path home;
     private final String jvmOptions;
 
@@ -41,16 +39,7 @@ public final class LocalCluster extends Cluster {
 
     /** Creates the class archive of a checkout. Otherwise one node would do so, and the others would run without it. */
     public static void prepare(Path home) {
-        ProcessBuilder launcher =
-                new ProcessBuilder(home.resolve(LAUNCHER).toString(), "server", "prepare").inheritIO();
-        try {
-            int exit = launcher.start().onExit().join().exitValue();
-            if (exit != 0) {
-                throw new ClusterException("`store server prepare` in " + home + " exited with " + exit);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot run the launcher of " + home, e);
-        }
+        System.err.print(Shell.run(new Distribution(home).command().toString(), "server", "prepare"));
     }
 
     @Override
@@ -81,7 +70,8 @@ public final class LocalCluster extends Cluster {
             environment.put("JAVA_HOME", System.getProperty("java.home"));
         }
         return new NodeCommand(
-                List.of(home.resolve(LAUNCHER).toString(), "server", "--config", config.toString()), environment);
+                List.of(new Distribution(home).command().toString(), "server", "--config", config.toString()),
+                environment);
     }
 
     @Override

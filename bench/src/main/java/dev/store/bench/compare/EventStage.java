@@ -1,7 +1,6 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.cluster.ClusterException;
 import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
@@ -11,6 +10,7 @@ import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.workload.Job;
 import dev.store.bench.workload.Session;
 import dev.store.bench.workload.WorkloadType;
+import dev.store.harness.HarnessException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -189,7 +189,7 @@ final class EventStage {
 
     private static void checkTime(long startNanos, String what) {
         if (System.nanoTime() - startNanos > MAX_DURATION.toNanos()) {
-            throw new ClusterException(what + " after " + MAX_DURATION.toSeconds() + " s");
+            throw new HarnessException(what + " after " + MAX_DURATION.toSeconds() + " s");
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.stats.SystemCpu;
-import java.io.IOException;
+import dev.store.harness.Shell;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
@@ -21,7 +21,8 @@ final class IdleWaiter {
 
     /** Flushes the dirty pages of earlier runs to disk, and waits until the CPUs are mostly idle. */
     void await() {
-        sync();
+        // Without the sync program, the kernel still flushes the pages after a while.
+        Shell.succeeds("sync");
         double busy = 1;
         for (int i = 0; i < MAX_SAMPLES && busy > BUSY_SHARE; i++) {
             busy = busyShare();
@@ -41,16 +42,6 @@ final class IdleWaiter {
         pause(SAMPLE_INTERVAL);
         double micros = (System.nanoTime() - start) / 1e3;
         return (SystemCpu.busyMicros() - before) / micros / Runtime.getRuntime().availableProcessors();
-    }
-
-    private static void sync() {
-        try {
-            new ProcessBuilder("sync").inheritIO().start().waitFor(60, TimeUnit.SECONDS);
-        } catch (IOException e) {
-            // Without the sync program, the kernel still flushes the pages after a while.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     static void pause(Duration length) {

@@ -1,9 +1,9 @@
 package dev.store.bench.compare;
 
-import dev.store.bench.cluster.ClusterException;
 import dev.store.bench.stats.Latency;
 import dev.store.bench.stats.Measurement;
 import dev.store.bench.workload.WorkloadType;
+import dev.store.harness.HarnessException;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -21,7 +21,7 @@ final class SampleMetrics {
                 measured.errors().values().stream().mapToLong(Long::longValue).sum();
         double errors = succeeded + failed == 0 ? 100 : 100.0 * failed / (succeeded + failed);
         if (errors > MAX_ERROR_PERCENT) {
-            throw new ClusterException(workload.label() + ": " + succeeded + " operations succeeded, and failed: "
+            throw new HarnessException(workload.label() + ": " + succeeded + " operations succeeded, and failed: "
                     + measured.errors() + " (expected: at most " + MAX_ERROR_PERCENT + " % fail)");
         }
         Latency latency = workload.countsEvents() ? measured.eventLatency() : measured.latency();

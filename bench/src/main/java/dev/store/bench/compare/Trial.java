@@ -1,7 +1,6 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.Cluster;
-import dev.store.bench.cluster.ClusterException;
 import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
@@ -13,6 +12,7 @@ import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.stats.ThreadProfile;
 import dev.store.bench.workload.Job;
 import dev.store.bench.workload.Session;
+import dev.store.harness.HarnessException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -71,7 +71,7 @@ final class Trial implements AutoCloseable {
             Measurement measured =
                     driver.run(workload, plan, () -> before[0] = profile()).get(0);
             if (!measured.errors().isEmpty()) {
-                throw new ClusterException(job.label() + " failed: " + measured.errors() + cluster.logs());
+                throw new HarnessException(job.label() + " failed: " + measured.errors() + cluster.logs());
             }
             report(job.label(), before[0], measured.latency().count());
             return measured;

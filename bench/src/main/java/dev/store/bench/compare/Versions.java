@@ -1,8 +1,8 @@
 package dev.store.bench.compare;
 
 import dev.store.bench.cluster.EtcdCluster;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import dev.store.harness.HarnessException;
+import dev.store.harness.Shell;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,29 +24,22 @@ final class Versions {
                     versions.put(
                             "etcd_version",
                             EtcdCluster.find()
-                                    .map(program -> firstLine(home, program.toString(), "--version")
+                                    .map(program -> firstLine(program.toString(), "--version")
                                             .replace("etcd Version: ", ""))
                                     .orElse(UNKNOWN));
                 case STORE, STORE_ETCD ->
-                    versions.put("store_commit", firstLine(home, "git", "describe", "--always", "--dirty"));
+                    versions.put(
+                            "store_commit", firstLine("git", "-C", home.toString(), "describe", "--always", "--dirty"));
                 case ZOOKEEPER -> versions.put("zookeeper_version", Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO);
             }
         }
         return versions;
     }
 
-    private static String firstLine(Path directory, String... command) {
+    private static String firstLine(String... command) {
         try {
-            Process process = new ProcessBuilder(List.of(command))
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .start();
-            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.waitFor() == 0 ? text.lines().findFirst().orElse(UNKNOWN) : UNKNOWN;
-        } catch (IOException e) {
-            return UNKNOWN;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return Shell.run(command).lines().findFirst().orElse(UNKNOWN);
+        } catch (HarnessException e) {
             return UNKNOWN;
         }
     }

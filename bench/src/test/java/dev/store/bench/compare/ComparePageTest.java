@@ -25,13 +25,12 @@ class ComparePageTest {
 
         assertThat(page)
                 .contains("put, 64 clients / 8 connections")
-                .contains("store-etcd  2,500  2.50×")
+                .contains("<td>store-etcd</td><td>2,500</td><td>2.50×")
                 .contains("recovery-polling")
                 .contains("cores: 2")
                 .doesNotContain("http")
                 .doesNotContain("src=")
                 .doesNotContain("href=");
-        assertThat(page.split("<svg", -1)).hasSameSizeAs(page.split("</svg>", -1));
     }
 
     @Test
@@ -44,17 +43,16 @@ class ComparePageTest {
     }
 
     @Test
-    void curveNeedsThreeDifferentSizes() {
+    void eachSizeOfACurveHasItsRows() {
         full(PUT, 1_000, 2_500);
         full(new Job(WorkloadType.PUT, 1, 1), 100, 90);
-        assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg())
-                .isEmpty();
-
         full(new Job(WorkloadType.PUT, 1_000, 100), 1_600, 4_000);
-        assertThat(new ScalingCurve(results, WorkloadType.PUT, Metric.PER_SECOND).svg())
-                .contains("<polyline class='store-etcd'")
-                .contains(">1000</text>");
-        assertThat(ScalingCurve.workloadsOf(results)).containsExactly(WorkloadType.PUT);
+
+        assertThat(new CompareTable(results).loads())
+                .filteredOn(row -> row.get(2).equals("store-etcd"))
+                .extracting(row -> row.get(3))
+                .hasSize(3)
+                .contains("2,500", "4,000");
     }
 
     @Test

@@ -3,11 +3,11 @@ package dev.store.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.bench.cluster.ClusterException;
 import dev.store.bench.stats.Latency;
 import dev.store.bench.stats.Measurement;
 import dev.store.bench.stats.ProcessStats;
 import dev.store.bench.workload.WorkloadType;
+import dev.store.harness.HarnessException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class SampleMetricsTest {
     void intervalWithTooManyFailuresIsAnError() {
         assertThat(SampleMetrics.of(WorkloadType.PUT, measured(5))).containsKey(Metric.ERRORS);
         assertThatThrownBy(() -> SampleMetrics.of(WorkloadType.PUT, measured(50)))
-                .isInstanceOf(ClusterException.class)
+                .isInstanceOf(HarnessException.class)
                 .hasMessage(
                         "put: 100 operations succeeded, and failed: {UNAVAILABLE=50} (expected: at most 10.0 % fail)");
     }
@@ -67,7 +67,7 @@ class SampleMetricsTest {
                 0,
                 new TreeMap<>());
 
-        assertThatThrownBy(() -> SampleMetrics.of(WorkloadType.WATCH, nothing)).isInstanceOf(ClusterException.class);
+        assertThatThrownBy(() -> SampleMetrics.of(WorkloadType.WATCH, nothing)).isInstanceOf(HarnessException.class);
     }
 
     private static Measurement measured(long failed) {

@@ -2,21 +2,21 @@ package dev.store.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import dev.store.harness.CliCluster;
+import dev.store.harness.Distribution;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the starter against real processes, because an embedded node cannot be killed with SIGKILL. */
 @Timeout(600)
 class StarterIT extends NodeLossScenario {
-    private LocalCluster cluster;
+    private CliCluster cluster;
 
     @BeforeEach
-    void startCluster(@TempDir Path directory) {
-        cluster = new LocalCluster(directory.resolve("cluster"));
+    void startCluster() {
+        cluster = CliCluster.start(Distribution.find().home(), false);
     }
 
     @AfterEach
@@ -26,7 +26,7 @@ class StarterIT extends NodeLossScenario {
 
     @Test
     void anApplicationIsConfiguredFoundAndKeptUpToDateWhileANodeDies() throws Exception {
-        run(cluster.endpoints(), "default");
+        run(String.join(",", cluster.endpoints()), "default");
 
         assertThat(cluster.run("service", "list")).containsPattern("payments +0 ");
     }

@@ -392,7 +392,8 @@ public final class Node implements AutoCloseable {
         return name + " (" + clientEndpoint() + ")";
     }
 
-    static void deleteTree(Path root) {
+    /** Deletes a directory and its contents, if it exists. */
+    public static void deleteTree(Path root) {
         if (!Files.exists(root)) {
             return;
         }

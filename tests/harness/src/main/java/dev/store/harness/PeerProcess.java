@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A running process of a real server that {@code tests/install-peers} has installed. */
+/** A running server and its log. It is usually a real server that {@code tests/install-peers} has installed. */
 public final class PeerProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final int SHOWN_LOG_CHARACTERS = 4_000;
@@ -45,13 +47,11 @@ public final class PeerProcess implements AutoCloseable {
 
     /** Starts a command in the directory of its log file. */
     public static PeerProcess start(List<String> command, Map<String, String> environment, Path log) {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(log.toAbsolutePath().resolveSibling(".").toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().putAll(environment);
         try {
-            return new PeerProcess(builder.start(), log);
+            Files.write(log, new byte[0]);
+            return new PeerProcess(
+                    ChildProcesses.start(command, log.toAbsolutePath().resolveSibling("."), log.toFile(), environment),
+                    log);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -75,6 +75,31 @@ public final class PeerProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Throws, with the last log lines, if the process has exited. */
+    public void requireRunning() {
+        if (!process.isAlive()) {
+            throw new HarnessException("a server exited with code " + process.exitValue() + "; the last lines of " + log
+                    + ":\n" + logTail());
+        }
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
+    /** Sends SIGTERM. The result completes when the process has exited; it is killed after the grace period. */
+    public CompletableFuture<?> terminate(Duration grace) {
+        process.destroy();
+        return process.onExit()
+                .completeOnTimeout(process, grace.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(this::kill);
+    }
+
+    /** Sends SIGKILL at once, without looking for descendants, and waits for the exit. */
+    public void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
     /** Everything that the process has printed. */
     public String log() {
         try {
@@ -93,7 +118,7 @@ public final class PeerProcess implements AutoCloseable {
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().onExit().join();
+        kill();
     }
 
     /** The directory in which a server is installed. */

@@ -1,14 +1,12 @@
-package dev.store.bench.cluster;
+package dev.store.harness;
 
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -19,15 +17,13 @@ import java.util.regex.Pattern;
 public final class CliCluster implements AutoCloseable {
     private static final Pattern PID = Pattern.compile("\"pid\": ?(\\d+)");
     private static final Pattern ENDPOINT = Pattern.compile("\"endpoint\": ?\"([^\"]+)\"");
-    private static final int PORTS_EACH = 10;
-    private static final int NODES = 3;
 
     private final Path home;
     private final Path directory;
     private final List<String> endpoints;
     private final List<Long> pids;
     /** The nodes outlive the process that started them, so this shutdown hook stops them on ^C. */
-    private final Thread shutdownHook = new Thread(this::destroy, "bench-interrupted");
+    private final Thread shutdownHook = new Thread(this::destroy, "cli-cluster-cleanup");
 
     private CliCluster(Path home, Path directory, String output) {
         this.home = home;
@@ -40,17 +36,10 @@ public final class CliCluster implements AutoCloseable {
     /** Starts three nodes and waits until they have a leader. */
     public static CliCluster start(Path home, boolean secure) {
         try {
-            Path directory = Files.createTempDirectory("store-bench-");
-            int base = 12_000 + PORTS_EACH * NODES * ThreadLocalRandom.current().nextInt(600);
-            List<String> start = new ArrayList<>(List.of(
-                    "cluster",
-                    "start",
-                    "--dir",
-                    directory.toString(),
-                    "--base-port",
-                    Integer.toString(base),
-                    "-o",
-                    "json"));
+            Path directory = Files.createTempDirectory("store-cluster-");
+            int base = StoreCommand.freeBasePort();
+            List<String> start =
+                    new ArrayList<>(List.of("cluster", "start", "--base-port", Integer.toString(base), "-o", "json"));
             if (secure) {
                 start.add("--secure");
             }
@@ -89,6 +78,11 @@ public final class CliCluster implements AutoCloseable {
         }
     }
 
+    /** Runs a {@code store} command against this cluster, and returns its output. Throws if it fails. */
+    public String run(String... arguments) {
+        return run(home, directory, List.of(arguments), "STORE_ENDPOINTS=" + String.join(",", endpoints));
+    }
+
     @Override
     public void close() {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
@@ -97,7 +91,7 @@ public final class CliCluster implements AutoCloseable {
 
     private void destroy() {
         try {
-            run(home, directory, List.of("cluster", "destroy", "--dir", directory.toString(), "--yes"));
+            run(home, directory, List.of("cluster", "destroy", "--yes"));
             Files.deleteIfExists(contexts(directory));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot destroy the cluster in " + directory, e);
@@ -115,23 +109,13 @@ public final class CliCluster implements AutoCloseable {
         return directory.resolveSibling(directory.getFileName() + "-contexts.yaml");
     }
 
-    private static String run(Path home, Path directory, List<String> arguments) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of(home.resolve(LocalCluster.LAUNCHER).toString()));
+    /** Leaves the user's own contexts file alone. The default timeout of 5 s would assume an idle machine. */
+    private static String run(Path home, Path directory, List<String> arguments, String... variables) {
+        List<String> command = new ArrayList<>(List.of(
+                "env", "STORE_LOCAL_DIR=" + directory, "STORE_CONFIG=" + contexts(directory), "STORE_TIMEOUT=60s"));
+        command.addAll(List.of(variables));
+        command.add(new Distribution(home).command().toString());
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-        // Do not modify the user's own contexts file.
-        builder.environment().put("STORE_CONFIG", contexts(directory).toString());
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            if (process.waitFor() != 0) {
-                throw new ClusterException(String.join(" ", command) + " exited with " + process.exitValue());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException("interrupted: " + String.join(" ", command));
-        }
-        return output;
+        return Shell.run(command);
     }
 }
