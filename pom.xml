@@ -461,7 +461,7 @@
         <directory>src/test/resources</directory>
       </testResource>
       <testResource>
-        <directory>${root}/config/test-seeds/resources</directory>
+        <directory>${root}/tests/support/resources</directory>
       </testResource>
     </testResources>
     <pluginManagement>
@@ -507,7 +507,7 @@
               <configuration>
                 <compileSourceRoots>
                   <root>${project.build.testSourceDirectory}</root>
-                  <root>${root}/config/test-seeds/java</root>
+                  <root>${root}/tests/support/java</root>
                 </compileSourceRoots>
               </configuration>
             </execution>
@@ -718,7 +718,7 @@
                   <compileSourceRoots>
                     <root>${project.build.sourceDirectory}</root>
                     <root>${project.build.testSourceDirectory}</root>
-                    <root>${root}/config/test-seeds/java</root>
+                    <root>${root}/tests/support/java</root>
                   </compileSourceRoots>
                   <outputDirectory>${project.build.directory}/lint/classes</outputDirectory>
                   <generatedTestSourcesDirectory>${project.build.directory}/lint/generated</generatedTestSourcesDirectory>

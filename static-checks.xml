@@ -33,7 +33,7 @@
               <include>*/src/*/java/**/*.java</include>
               <include>tests/*/src/*/java/**/*.java</include>
               <include>clients/spring/src/*/java/**/*.java</include>
-              <include>config/test-seeds/java/**/*.java</include>
+              <include>tests/support/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
@@ -69,7 +69,7 @@
           <sourceDirectories>
             <sourceDirectory>${root}</sourceDirectory>
           </sourceDirectories>
-          <includes>*/src/*/java/**/*.java,tests/*/src/*/java/**/*.java,clients/spring/src/*/java/**/*.java,config/test-seeds/java/**/*.java</includes>
+          <includes>*/src/*/java/**/*.java,tests/*/src/*/java/**/*.java,clients/spring/src/*/java/**/*.java,tests/support/java/**/*.java</includes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
           <consoleOutput>true</consoleOutput>

@@ -20,6 +20,7 @@
   </subpackage>
 
   <subpackage name="raft" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.network"/>
     <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
@@ -59,6 +60,7 @@
     lives in core. Each service and adapter has one line below that lets it import its own packages.
   -->
   <subpackage name="server" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.network"/>
     <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.server"/>
     <allow pkg="dev.store.raft"/>

@@ -2,6 +2,7 @@ package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.network.TcpProxy;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.internals.RatisInternals;
@@ -51,7 +52,7 @@ class LostConnectionsTest {
         Map<String, Integer> ports = new HashMap<>();
         for (String name : new String[] {"n1", "n2", "n3"}) {
             int port = Cluster.freePort();
-            TcpProxy proxy = new TcpProxy(port);
+            TcpProxy proxy = TcpProxy.to(port);
             ports.put(name, port);
             proxies.put(name, proxy);
             cluster.addresses.put(name, new PeerAddress(name, proxy.endpoint(), "client-of-" + name + ":1"));
@@ -113,7 +114,7 @@ class LostConnectionsTest {
         var put = cluster.replica(leader).propose(Cluster.put("second", "v"));
         Cluster.await("the entry on the follower", () -> log(follower).getFlushIndex() >= next);
 
-        proxy(follower).disconnect();
+        proxy(follower).drop();
 
         assertThat(Cluster.get(put).hasFailure()).isFalse();
         assertThat(division(leader).getInfo().getCurrentTerm()).isEqualTo(term);

@@ -2,6 +2,7 @@ package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.network.TcpProxy;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.proposal.Proposer;
@@ -38,7 +39,7 @@ class ReplicationLinkTest {
         Map<String, Integer> ports = new HashMap<>();
         for (String name : List.of("n1", "n2", "n3")) {
             ports.put(name, Cluster.freePort());
-            TcpProxy proxy = new TcpProxy(Objects.requireNonNull(ports.get(name)));
+            TcpProxy proxy = TcpProxy.to(Objects.requireNonNull(ports.get(name)));
             proxies.put(name, proxy);
             cluster.addresses.put(name, new PeerAddress(name, proxy.endpoint(), "client-of-" + name + ":1"));
         }
@@ -100,7 +101,7 @@ class ReplicationLinkTest {
         try {
             for (TcpProxy proxy : proxies.values()) {
                 proxy.refuseLinks(true);
-                proxy.disconnect();
+                proxy.drop();
             }
 
             writeAndAwaitEverywhere("v");

@@ -2,7 +2,7 @@ package dev.store.server.model;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.locks.LockSpec;
-import dev.store.server.testing.TcpProxy;
+import dev.store.network.TcpProxy;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;

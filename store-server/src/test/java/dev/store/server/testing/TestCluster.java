@@ -9,6 +9,7 @@ import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.api.v1.WatchGrpc;
+import dev.store.network.TcpProxy;
 import dev.store.server.StoreServer;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;

@@ -58,8 +58,7 @@ public record Distribution(Path home) {
             Path packaged = layout().resolve("lib").resolve(part);
             for (Path jar : list(home.resolve("store-" + part + "/target/dist/lib"), "store-*.jar")) {
                 if (differ(jar, packaged.resolve(jar.getFileName()))) {
-                    throw new HarnessException(
-                            packaged + " is older than " + jar + "; run mvn -Dfast -DskipTests package");
+                    throw new HarnessException(packaged + " is older than " + jar + "; run mvn -DskipTests package");
                 }
             }
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Records a {@link Release} of the current checkout. It is not a test, and runs only when selected by name. In a built
- * checkout of the commit, run {@code mvn -Dfast -pl tests/e2e -am test -Dtest=ReleaseRecorder
+ * checkout of the commit, run {@code mvn -pl tests/e2e -am test -Dtest=ReleaseRecorder
  * -Dsurefire.failIfNoSpecifiedTests=false -Drelease=COMMIT}. If that commit lacks this class, copy this package and its
  * resources into it.
  */

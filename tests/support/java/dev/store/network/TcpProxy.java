@@ -1,17 +1,22 @@
-package dev.store.raft.consensus;
+package dev.store.network;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** A proxy in front of a loopback port whose connections can lose data without being closed. */
-final class TcpProxy implements AutoCloseable {
-    private final ServerSocket server = new ServerSocket(Cluster.freePort(), 50, InetAddress.getLoopbackAddress());
+/** A proxy in front of a loopback port whose connections can hang or lose data without being closed. */
+public final class TcpProxy implements AutoCloseable {
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
+    private final AtomicInteger linksOpened = new AtomicInteger();
     private volatile boolean refuseLinks;
+    private boolean hangs;
 
     private static final class Connection {
         final Socket near;
@@ -26,7 +31,7 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    TcpProxy(int targetPort) throws IOException {
+    private TcpProxy(int targetPort) throws IOException {
         daemon(() -> {
             while (!server.isClosed()) {
                 accept(targetPort);
@@ -34,50 +39,79 @@ final class TcpProxy implements AutoCloseable {
         });
     }
 
-    String endpoint() {
-        return "127.0.0.1:" + server.getLocalPort();
+    public static TcpProxy to(int targetPort) throws IOException {
+        return new TcpProxy(targetPort);
+    }
+
+    public int port() {
+        return server.getLocalPort();
+    }
+
+    public String endpoint() {
+        return "127.0.0.1:" + port();
     }
 
     /**
      * Makes the current connections stay open but carry nothing, as when the peer's machine is gone. New connections
      * work.
      */
-    void silence() {
+    public void silence() {
         connections.forEach(connection -> connection.dropRequests = true);
         dropReplies();
     }
 
     /** Does the same, but only for the current replication links. */
-    void silenceLinks() {
+    public void silenceLinks() {
         connections.stream().filter(connection -> connection.link).forEach(link -> link.dropRequests = true);
     }
 
     /** Closes new replication links at their first bytes, as a member of an older version does. */
-    void refuseLinks(boolean refuse) {
+    public void refuseLinks(boolean refuse) {
         refuseLinks = refuse;
     }
 
-    int linksOpened() {
-        return (int) connections.stream().filter(connection -> connection.link).count();
+    public int linksOpened() {
+        return linksOpened.get();
     }
 
     /** Makes the current connections drop everything that the target sends. */
-    void dropReplies() {
+    public void dropReplies() {
         connections.forEach(connection -> connection.dropReplies = true);
     }
 
-    /** Closes the current connections. */
-    void disconnect() throws IOException {
+    /** Holds back all traffic, as a frozen machine does, or releases it. No data is lost. */
+    public synchronized void hang(boolean now) {
+        hangs = now;
+        notifyAll();
+    }
+
+    /** Closes the current connections. New connections work. */
+    public void drop() {
         for (Connection connection : connections) {
-            connection.near.close();
-            connection.far.close();
+            close(connection.near);
+            close(connection.far);
         }
     }
 
     @Override
-    public void close() throws IOException {
-        server.close();
-        disconnect();
+    public void close() {
+        close(server);
+        drop();
+        hang(false);
+    }
+
+    private static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private synchronized void awaitRelease() throws InterruptedException {
+        while (hangs) {
+            wait();
+        }
     }
 
     private void accept(int targetPort) {
@@ -103,8 +137,10 @@ final class TcpProxy implements AutoCloseable {
             byte[] buffer = new byte[16 * 1024];
             boolean first = requests;
             for (int count; (count = from.getInputStream().read(buffer)) >= 0; first = false) {
-                if (first) {
-                    connection.link = buffer[0] == 's';
+                awaitRelease();
+                if (first && buffer[0] == 's') {
+                    connection.link = true;
+                    linksOpened.incrementAndGet();
                 }
                 if (connection.link && refuseLinks) {
                     return;
@@ -115,6 +151,10 @@ final class TcpProxy implements AutoCloseable {
             }
         } catch (IOException e) {
             // One end was closed, which closes the other.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            connections.remove(connection);
         }
     }
 
