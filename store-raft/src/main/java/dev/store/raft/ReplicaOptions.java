@@ -98,8 +98,9 @@ public record ReplicaOptions(
      * @param electionMin the minimum election timeout; the heartbeat interval is half of it
      * @param electionMax the maximum election timeout
      * @param proposalTimeout how long a proposal may be in flight before it fails with an unknown outcome
+     * @param waits the times that no setting changes
      */
-    public record Timings(Duration electionMin, Duration electionMax, Duration proposalTimeout) {
+    public record Timings(Duration electionMin, Duration electionMax, Duration proposalTimeout, Waits waits) {
         public static final Timings DEFAULT =
                 new Timings(Duration.ofMillis(500), Duration.ofMillis(1000), Duration.ofSeconds(10));
 
@@ -114,6 +115,27 @@ public record ReplicaOptions(
                         + " ms (expected: more than the election timeout " + electionMax.toMillis() + " ms)");
             }
         }
+
+        /** Uses the default for {@code waits}. */
+        public Timings(Duration electionMin, Duration electionMax, Duration proposalTimeout) {
+            this(electionMin, electionMax, proposalTimeout, Waits.DEFAULT);
+        }
+    }
+
+    /**
+     * The fixed waits of a member. A test shortens the one that it waits for.
+     *
+     * @param joinerResponse how long a new member may be unresponsive before the leader stops adding it; at least three
+     *     election timeouts are used
+     * @param addedByName how long a node must be added by its name before it adopts the name as its Raft id. Ratis briefly
+     *     treats an existing member as one that is being added after it restarts the member's appender
+     * @param noLeaderReport how long there must be no leader before it is reported, because an election takes a moment
+     * @param featureLevelPoll the interval at which the leader asks the members for their feature levels
+     */
+    public record Waits(
+            Duration joinerResponse, Duration addedByName, Duration noLeaderReport, Duration featureLevelPoll) {
+        public static final Waits DEFAULT =
+                new Waits(Duration.ofSeconds(10), Duration.ofSeconds(8), Duration.ofSeconds(5), Duration.ofSeconds(1));
     }
 
     /**

@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 final class FeatureLevelNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelNegotiator.class);
     private static final long TIMEOUT_MS = 900;
-    private static final long POLL_MS = 1_000;
 
     /** An older result is not trusted, because another member may have joined since. */
     private static final long VALID_NANOS = Duration.ofSeconds(10).toNanos();
@@ -58,11 +57,11 @@ final class FeatureLevelNegotiator {
     }
 
     /** Polls the members periodically until the newest feature level is in effect. */
-    void start(ScheduledExecutorService background) {
-        background.execute(() -> repeat(background));
+    void start(ScheduledExecutorService background, Duration interval) {
+        background.execute(() -> repeat(background, interval));
     }
 
-    private void repeat(ScheduledExecutorService background) {
+    private void repeat(ScheduledExecutorService background, Duration interval) {
         try {
             if (holder.with(Keyspace::featureLevel) >= FeatureLevel.NEWEST) {
                 return;
@@ -71,7 +70,8 @@ final class FeatureLevelNegotiator {
         } catch (RuntimeException e) {
             LOG.debug("cannot poll the members for their feature levels", e);
         }
-        var unused = background.schedule(() -> repeat(background), POLL_MS, TimeUnit.MILLISECONDS);
+        var unused =
+                background.schedule(() -> repeat(background, interval), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** On the leader, asks all members for their feature level. */

@@ -250,7 +250,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         periodicWork.start(threads);
         housekeeping.start();
         damage.start();
-        levels.start(threads.background());
+        levels.start(threads.background(), options.timings().waits().featureLevelPoll());
     }
 
     /** Appends a no-op entry. */

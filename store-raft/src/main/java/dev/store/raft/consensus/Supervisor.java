@@ -5,7 +5,6 @@ import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.transport.FounderGuard;
 import dev.store.raft.storage.DamageException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -27,9 +26,6 @@ final class Supervisor {
     private static final long SILENCE_NANOS = 3_000_000_000L;
 
     private static final long ORDER_NANOS = 1_000_000_000L;
-
-    /** Ratis briefly treats an existing member as one that is being added after it restarts the member's appender. */
-    private static final Duration ADDED_BY_NAME = Duration.ofSeconds(8);
 
     private final ReplicaCore core;
     private long lastIndex = Long.MIN_VALUE;
@@ -72,7 +68,9 @@ final class Supervisor {
     private @Nullable String unknownId(RaftServer.Division division) {
         if (division.getRaftLog().getNextIndex() > 0
                 || !core.options().initialMembers().isEmpty()
-                || !core.raft().recipientCheck().addedByNameFor(ADDED_BY_NAME)) {
+                || !core.raft()
+                        .recipientCheck()
+                        .addedByNameFor(core.options().timings().waits().addedByName())) {
             return null;
         }
         try {

@@ -28,9 +28,12 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests adding a learner and promoting it, also when it is slow, dead or unreachable. */
 @Timeout(90)
+@Execution(ExecutionMode.CONCURRENT)
 class AddMemberTest {
     @TempDir
     Path directory;
@@ -107,7 +110,7 @@ class AddMemberTest {
 
     @Test
     void leaderOfAnOlderVersionMayAddAMemberByItsName() throws IOException {
-        try (Cluster cluster = Cluster.start(directory, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1, ShortWait.ADDED_BY_NAME)) {
             cluster.put("n1", "k", "v");
             cluster.start(cluster.address("n2"), List.of());
             RaftPort older = cluster.replica("n1").core().raft();
@@ -123,12 +126,10 @@ class AddMemberTest {
                     "n2 to report a fatal error",
                     () -> !cluster.node("n2").dependencies().fatal.isEmpty());
             assertThat(cluster.node("n2").dependencies().fatal.get(0)).contains("start it again");
+            Cluster.await("the leader to give up", first::isDone);
             cluster.stop("n2");
             cluster.restart("n2");
-            if (!first.handle((reply, failure) -> failure == null && reply.isSuccess())
-                    .join()) {
-                assertThat(Cluster.get(older.setConfiguration(add)).isSuccess()).isTrue();
-            }
+            assertThat(Cluster.get(older.setConfiguration(add)).isSuccess()).isTrue();
 
             assertThat(cluster.read("n2", "k")).isEqualTo("v");
         }

@@ -34,12 +34,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ExitUtils;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A test cluster of replicas in this process, with real sockets and files, and with network partitions. */
 public final class Cluster implements AutoCloseable {
@@ -118,11 +121,47 @@ public final class Cluster implements AutoCloseable {
             members.add(cluster.address("n" + i));
         }
         members.forEach(member -> cluster.start(member, members));
+        if (replica("n1").core().options().timings().electionMax().toSeconds() > 1) {
+            electFirstLeader();
+        }
         // A founder without a log entry has not joined yet, and could not stand in for a member that a test stops.
         await("the first log entry on every member", () -> nodes.values().stream()
                 .allMatch(node ->
                         node.replica().core().raft().division().getRaftLog().getNextIndex() > 0));
         return cluster;
+    }
+
+    /** With long election timeouts, a split vote would outlast the test. So one member's timer fires each second. */
+    private void electFirstLeader() {
+        List<RaftServer.Division> members = nodes.values().stream()
+                .map(node -> node.replica().core().raft().division())
+                .toList();
+        long start = System.nanoTime();
+        AtomicLong fired = new AtomicLong();
+        await("the first election", () -> {
+            if (members.stream().anyMatch(member -> member.getInfo().isLeader())) {
+                return members.stream().anyMatch(member -> member.getInfo().isLeaderReady());
+            }
+            long second = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+            if (fired.getAndSet(second) < second
+                    && members.stream().noneMatch(member -> member.getInfo().isCandidate())) {
+                fireElectionTimer(members.get((int) (second % members.size())));
+            }
+            return false;
+        });
+    }
+
+    /** Does what a follower's election timer does when it expires: it starts a pre-vote. */
+    private static void fireElectionTimer(RaftServer.Division member) {
+        synchronized (member) {
+            if (member.getInfo().isFollower() && member.getInfo().getLeaderId() == null) {
+                ReflectionSupport.invokeMethod(
+                        ReflectionSupport.findMethod(member.getClass(), "changeToCandidate", boolean.class)
+                                .orElseThrow(),
+                        member,
+                        false);
+            }
+        }
     }
 
     PeerAddress address(String name) {

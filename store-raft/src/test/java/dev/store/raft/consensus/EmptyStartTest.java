@@ -12,9 +12,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests a node that starts with an empty data directory and the list of founding members. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class EmptyStartTest {
     @TempDir
     Path directory;

@@ -23,11 +23,12 @@ class FeatureLevelNegotiatorTest {
     void theFeatureLevelRisesOnceTheLastMemberSupportsIt() {
         Cluster cluster = new Cluster(directory);
         cluster.stored = true;
+        cluster.tuning = ShortWait.FEATURE_LEVEL_POLL;
         cluster.calls = (name, member) -> name.equals("n3") ? ofTheFirstRelease(member) : member;
         try (cluster) {
             cluster.start(3);
             cluster.transferLeadership("n1", "n1");
-            // The leader polls n3, and the others compare hashes with it. By then each has done so several times.
+            // The leader polls n3, and the others compare hashes with it. Most of these calls are polls.
             Cluster.await("n3 to be asked", () -> queries.get() > 9);
             cluster.putWithRetries("n1", "k", "by the old rules");
             assertThat(level(cluster, cluster.leader())).isEqualTo(FeatureLevel.FIRST);

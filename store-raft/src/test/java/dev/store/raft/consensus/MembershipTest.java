@@ -21,9 +21,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests removing and replacing members, and transferring leadership. */
 @Timeout(90)
+@Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {
     @TempDir
     Path directory;

@@ -24,7 +24,7 @@ class ProblemReportingTest {
     /** The wiped member and a member that missed the write would form a majority that does not have it. */
     @Test
     void aWipedMemberDoesNotVoteAndTheMissingVotersAreReported() throws IOException {
-        try (Cluster cluster = Cluster.start(directory, 3)) {
+        try (Cluster cluster = Cluster.start(directory, 3, ShortWait.NO_LEADER_REPORT)) {
             cluster.put("n1", "k", "v");
             cluster.stop("n1");
             cluster.putWithRetries("n2", "k", "acknowledged by n2 and n3");
@@ -45,7 +45,7 @@ class ProblemReportingTest {
 
     @Test
     void aNodeThatWaitsToBeAddedSaysHowThatIsDone() {
-        try (Cluster cluster = Cluster.start(directory, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1, ShortWait.NO_LEADER_REPORT)) {
             cluster.start(cluster.address("n2"), List.of());
 
             awaitProblem(cluster, "n2", "store member add n2 --client client-of-n2:1 --raft 127.0.0.1:");

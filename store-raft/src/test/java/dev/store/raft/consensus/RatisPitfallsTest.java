@@ -43,9 +43,12 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Regression tests for the pitfalls of Ratis that Store works around, one test for each. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class RatisPitfallsTest {
     @TempDir
     Path directory;

@@ -24,9 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests reads, writes, restarts and leader changes on clusters of real replicas. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class RatisReplicaTest {
     @TempDir
     Path directory;

@@ -15,9 +15,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests how members find damage in their files, and when they repair themselves. The test does the restarts that they request. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class RepairTest {
     @TempDir
     Path directory;

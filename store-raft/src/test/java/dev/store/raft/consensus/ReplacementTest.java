@@ -114,7 +114,7 @@ class ReplacementTest {
     /** Ratis checks its own timeout only when the leader is idle. */
     @Test
     void addOfANodeThatDiedGivesUpUnderSteadyWrites() {
-        try (Cluster cluster = Cluster.start(directory, 1)) {
+        try (Cluster cluster = Cluster.start(directory, 1, ShortWait.JOINER_RESPONSE)) {
             cluster.put("n1", "k", "v");
             cluster.partition().starve("n2");
             cluster.start(cluster.address("n2"), List.of());

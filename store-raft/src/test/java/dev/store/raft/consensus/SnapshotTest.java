@@ -12,6 +12,7 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
+import dev.store.raft.consensus.internals.RatisInternals;
 import dev.store.raft.consensus.log.CommitIndexMarkerFile;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -31,14 +32,20 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests taking, installing and restoring snapshots on clusters of real replicas. */
 @Timeout(150)
+@Execution(ExecutionMode.CONCURRENT)
 class SnapshotTest {
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -61,11 +68,13 @@ class SnapshotTest {
             assertThat(cluster.read(away, "k")).isEqualTo("before");
             long seen = cluster.replica(away).info().appliedIndex();
 
+            Runnable restoreTimeout = shortenSnapshotTimeout(cluster, leader, away);
             cluster.partition().isolate(away, cluster.nodes.keySet());
             // Purging does not wait for the member that is down.
             cluster.putUntilPurged(leader, seen + 1);
             cluster.put(leader, "k", "after");
             try (KeyspaceView old = Cluster.get(cluster.replica(away).read(LOCAL, Duration.ofSeconds(1)))) {
+                restoreTimeout.run();
                 cluster.partition().heal();
 
                 Cluster.await(
@@ -80,6 +89,16 @@ class SnapshotTest {
             assertThat(cluster.read(away, "k")).isEqualTo("later");
             assertThat(cluster.node(away).dependencies().fatal).isEmpty();
         }
+    }
+
+    /** Ratis waits out this timeout after a transfer has failed, as every transfer does during a partition. Returns the undo. */
+    private static Runnable shortenSnapshotTimeout(Cluster cluster, String leader, String follower) {
+        Object appender = cluster.replica(leader).core().appenders().of(RaftPeerId.valueOf(follower));
+        assertThat(appender).isNotNull();
+        String field = "installSnapshotStreamTimeout";
+        Object usual = RatisInternals.read(appender, GrpcLogAppender.class, field);
+        RatisInternals.write(appender, GrpcLogAppender.class, field, TimeDuration.ONE_SECOND);
+        return () -> RatisInternals.write(appender, GrpcLogAppender.class, field, usual);
     }
 
     @Test

@@ -2,8 +2,8 @@ package dev.store.raft.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,11 +12,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the {@link Simulation} for many seeds. {@code -Dsim.seeds=N} runs N of them, {@code -Dsim.seed=S} starts with S
  * (and runs only that one if no number is given).
  */
+@Order(1) // The longest computation runs while the cluster tests wait.
 class SimulationTest {
     private static final long FIRST_SEED = Long.getLong("store.seed", 1);
     private static final int DEFAULT_SEEDS = 300;
-    private static final int FEWEST_SEEDS = 20;
-    private static final Duration TIME_IN_A_BUILD = Duration.ofSeconds(25);
     private static final int SEEDS_TO_FIND_A_BUG = 200;
 
     @Test
@@ -26,16 +25,10 @@ class SimulationTest {
         long first = replayed == null ? FIRST_SEED : replayed;
         int seeds = wanted != null ? wanted : replayed != null ? 1 : DEFAULT_SEEDS;
         boolean inABuild = wanted == null && replayed == null;
-        long startNanos = System.nanoTime();
 
         FaultCoverage coverage = new FaultCoverage();
         for (long seed = first; seed < first + seeds; seed++) {
             coverage.add(run(seed, SimBug.NONE));
-            boolean late = System.nanoTime() - startNanos > TIME_IN_A_BUILD.toNanos();
-            // A slow machine runs fewer seeds instead of delaying the build.
-            if (inABuild && late && seed - first >= FEWEST_SEEDS) {
-                break;
-            }
         }
         if (inABuild) {
             coverage.check();

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Checks everything that one watcher receives, over all its connections, against the guarantees of a watch. */
 final class WatchInvariants {
@@ -73,7 +74,7 @@ final class WatchInvariants {
                 created.startRevision() == expected,
                 "Resumable",
                 RESUMABLE,
-                "created " + created + ", wanted " + expected);
+                () -> "created " + created + ", wanted " + expected);
         position = expected - 1;
         progressed = false;
     }
@@ -90,13 +91,13 @@ final class WatchInvariants {
 
     void complete(WatchOutput.SnapshotComplete complete) {
         List<KeyValue> expected = oracle.entries(spec, complete.revision());
-        check(expected.equals(entries), "Snapshot", SNAPSHOT, "got " + entries + " for " + expected);
+        check(expected.equals(entries), "Snapshot", SNAPSHOT, () -> "got " + entries + " for " + expected);
         entries.clear();
         position = complete.revision();
     }
 
     void events(WatchOutput.Events batch, long compactRevision) {
-        check(position >= 0, "Ordered", ORDERED, "events before the start");
+        check(position >= 0, "Ordered", ORDERED, () -> "events before the start");
         List<Event> got = new ArrayList<>(partial);
         for (ByteString encoded : batch.events().elements()) {
             try {
@@ -129,10 +130,10 @@ final class WatchInvariants {
 
     void progress(WatchOutput.Progress progress, long dispatchedAtMost) {
         long revision = progress.revision();
-        check(partial.isEmpty(), "Bookmarkable", BOOKMARKABLE, progress + " within a revision");
-        check(revision <= dispatchedAtMost, "Bookmarkable", BOOKMARKABLE, progress + " names a future revision");
+        check(partial.isEmpty(), "Bookmarkable", BOOKMARKABLE, () -> progress + " within a revision");
+        check(revision <= dispatchedAtMost, "Bookmarkable", BOOKMARKABLE, () -> progress + " names a future revision");
         List<KeyEvent> missing = oracle.wanted(spec, position, revision);
-        check(missing.isEmpty(), "Bookmarkable", BOOKMARKABLE, progress + ", but missing is " + missing);
+        check(missing.isEmpty(), "Bookmarkable", BOOKMARKABLE, () -> progress + ", but missing is " + missing);
         if (revision > position) {
             position = revision;
             progressed = true;
@@ -142,29 +143,29 @@ final class WatchInvariants {
     void compacted(WatchOutput.Canceled canceled, long compactRevision) {
         long next = position < 0 ? spec.startRevision() : position + 1;
         boolean justified = (spec.snapshot() && position < 0) || next < compactRevision;
-        check(justified, "Resumable", RESUMABLE, canceled + ", but next is " + next);
+        check(justified, "Resumable", RESUMABLE, () -> canceled + ", but next is " + next);
         check(
                 canceled.compactRevision() <= compactRevision,
                 "Resumable",
                 RESUMABLE,
-                canceled + " names a compaction revision that does not exist");
+                () -> canceled + " names a compaction revision that does not exist");
     }
 
     /** Checks that all events have arrived, once the simulation is idle. */
     void finished() {
         List<KeyEvent> missing = oracle.wanted(spec, Math.max(0, position), oracle.revision());
-        check(missing.isEmpty(), "Reliable", RELIABLE, "never got " + missing + " after revision " + position);
+        check(missing.isEmpty(), "Reliable", RELIABLE, () -> "never got " + missing + " after revision " + position);
     }
 
     private void checkPrevious(Event got, KeyEvent wanted, long compactRevision) {
         KeyRecord before = wanted.previous();
         if (!spec.previous() || before == null) {
-            check(!got.hasPrevious(), "Previous", "only if asked for", "got " + got);
+            check(!got.hasPrevious(), "Previous", "only if asked for", () -> "got " + got);
         } else if (got.hasPrevious()) {
             KeyValue expected = before.toKeyValue(ScopedKey.key(wanted.scopedKey()), true);
-            check(got.getPrevious().equals(expected), "Previous", "the entry before the change", "got " + got);
+            check(got.getPrevious().equals(expected), "Previous", "the entry before the change", () -> "got " + got);
         } else {
-            check(before.modRevision() <= compactRevision, "Previous", "where still kept", "got none: " + got);
+            check(before.modRevision() <= compactRevision, "Previous", "where still kept", () -> "got none: " + got);
         }
     }
 
@@ -177,18 +178,18 @@ final class WatchInvariants {
         Map<Long, Integer> gotOf = new HashMap<>();
         for (Event event : got) {
             long revision = event.getEntry().getModRevision();
-            check(revision > position || !progressed, "Bookmarkable", BOOKMARKABLE, what);
-            check(revision > position, "Unique", UNIQUE, what);
-            check(revision >= last, "Ordered", ORDERED, what);
-            check(seen.add(revision + "/" + event.getEntry().getKey()), "Unique", UNIQUE, what);
+            check(revision > position || !progressed, "Bookmarkable", BOOKMARKABLE, () -> what);
+            check(revision > position, "Unique", UNIQUE, () -> what);
+            check(revision >= last, "Ordered", ORDERED, () -> what);
+            check(seen.add(revision + "/" + event.getEntry().getKey()), "Unique", UNIQUE, () -> what);
             last = revision;
             gotOf.merge(revision, 1, Integer::sum);
         }
         Map<Long, Integer> wantedOf = new HashMap<>();
         wanted.forEach(event -> wantedOf.merge(event.revision(), 1, Integer::sum));
         for (Map.Entry<Long, Integer> revision : wantedOf.entrySet()) {
-            check(gotOf.containsKey(revision.getKey()) || batch.fragment(), "Reliable", RELIABLE, what);
-            check(revision.getValue().equals(gotOf.get(revision.getKey())), "Atomic", ATOMIC, what);
+            check(gotOf.containsKey(revision.getKey()) || batch.fragment(), "Reliable", RELIABLE, () -> what);
+            check(revision.getValue().equals(gotOf.get(revision.getKey())), "Atomic", ATOMIC, () -> what);
         }
         throw new InvariantViolation("Content", "events say what happened", watcherName + ": " + what);
     }
@@ -201,9 +202,9 @@ final class WatchInvariants {
                 .toString();
     }
 
-    private void check(boolean holds, String name, String promise, String what) {
+    private void check(boolean holds, String name, String promise, Supplier<String> what) {
         if (!holds) {
-            throw new InvariantViolation(name, promise, watcherName + ": " + what);
+            throw new InvariantViolation(name, promise, watcherName + ": " + what.get());
         }
     }
 }

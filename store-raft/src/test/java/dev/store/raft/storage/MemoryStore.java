@@ -15,6 +15,10 @@ public final class MemoryStore implements OrderedStore {
     private NavigableMap<byte[], byte[]> rows;
     private NavigableMap<byte[], byte[]> flushed;
     private long writes;
+    /** The size of all keys and values in {@link #rows}. */
+    private long bytes;
+    /** A copy of {@link #rows} that snapshots share; null after a write. */
+    private @Nullable NavigableMap<byte[], byte[]> frozen;
 
     public MemoryStore() {
         this(new TreeMap<>(Arrays::compareUnsigned));
@@ -23,6 +27,11 @@ public final class MemoryStore implements OrderedStore {
     private MemoryStore(NavigableMap<byte[], byte[]> rows) {
         this.rows = rows;
         this.flushed = new TreeMap<>(rows);
+        rows.forEach((key, value) -> bytes += size(key, value));
+    }
+
+    private static int size(byte[] key, byte @Nullable [] value) {
+        return value == null ? 0 : key.length + value.length;
     }
 
     /** An independent store with the same rows, as a checkpoint would give. */
@@ -52,21 +61,25 @@ public final class MemoryStore implements OrderedStore {
 
     @Override
     public synchronized OrderedReader snapshot() {
-        return new Reader(new TreeMap<>(rows));
+        if (frozen == null) {
+            frozen = new TreeMap<>(rows);
+        }
+        return new Reader(frozen);
     }
 
     @Override
     public synchronized void write(WriteBatchBuffer batch) {
         writes++;
+        frozen = null;
         batch.forEach(new WriteBatchBuffer.Visitor() {
             @Override
             public void put(byte[] key, byte[] value) {
-                rows.put(key, value);
+                bytes += size(key, value) - size(key, rows.put(key, value));
             }
 
             @Override
             public void delete(byte[] key) {
-                rows.remove(key);
+                bytes -= size(key, rows.remove(key));
             }
         });
     }
@@ -86,9 +99,6 @@ public final class MemoryStore implements OrderedStore {
 
     @Override
     public synchronized Stats stats() {
-        long bytes = rows.entrySet().stream()
-                .mapToLong(row -> row.getKey().length + row.getValue().length)
-                .sum();
         return new Stats(bytes, bytes, rows.size());
     }
 

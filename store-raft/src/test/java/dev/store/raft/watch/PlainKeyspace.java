@@ -15,6 +15,7 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.ScopedKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlainKeyspace implements WatchSource, History {
     private final List<RevisionEvents> revisions = new ArrayList<>();
+    private final Map<ByteString, @Nullable KeyRecord> newest = new HashMap<>();
     private long compactRevision;
     private int reads;
     private int openViews;
@@ -50,11 +52,11 @@ final class PlainKeyspace implements WatchSource, History {
     /** Puts keys, or deletes those whose value is null, at one revision. */
     RevisionEvents change(Map<String, @Nullable String> changes) {
         long revision = revisions.size() + 1L;
-        Map<ByteString, KeyRecord> before = contents(revision - 1);
         List<KeyEvent> events = new ArrayList<>();
         changes.forEach((name, value) -> {
-            KeyRecord old = before.get(key(name));
+            KeyRecord old = newest.get(key(name));
             KeyRecord now = value == null ? null : record(value, revision, old);
+            newest.put(key(name), now);
             events.add(new KeyEvent(key(name), revision, now, old, revision * 10, "tester"));
         });
         RevisionEvents made = new RevisionEvents(revision, events);

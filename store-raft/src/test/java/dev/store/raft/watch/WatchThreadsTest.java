@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,7 +75,7 @@ class WatchThreadsTest {
                 written.get();
                 // Either the next change has no watcher, or the dispatcher is awake anyway.
                 while (feed.hub.size() > 0) {
-                    Thread.onSpinWait();
+                    LockSupport.parkNanos(10_000);
                 }
             }
         } finally {

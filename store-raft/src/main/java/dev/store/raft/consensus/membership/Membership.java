@@ -55,7 +55,7 @@ public final class Membership {
         this.appenders = appenders;
         this.probe = probe;
         this.joiners = probe.joiners();
-        this.reconfiguration = new Reconfiguration(raft, appenders, probe, timings.electionMax(), appendNoOp);
+        this.reconfiguration = new Reconfiguration(raft, appenders, probe, timings, appendNoOp);
         this.unresponsiveAfterMs = 2 * timings.electionMax().toMillis();
         this.transferTimeoutMs = Math.max(2_000, 3 * timings.electionMax().toMillis());
     }

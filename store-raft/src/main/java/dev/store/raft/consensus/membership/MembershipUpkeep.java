@@ -41,7 +41,7 @@ public final class MembershipUpkeep {
         this.emptyStart = emptyStart;
         this.relocation = new Relocation(options, raft, raft.endpoints());
         this.replacer = new MemberReplacer(raft, membership);
-        this.missing = new QuorumLossDiagnosis(raft, new VoterStatus(raft::division, raft.endpoints()), options.self());
+        this.missing = new QuorumLossDiagnosis(raft, new VoterStatus(raft::division, raft.endpoints()), options);
         this.membership = membership;
         this.leadership = leadership;
         this.executor = Executors.newSingleThreadScheduledExecutor(

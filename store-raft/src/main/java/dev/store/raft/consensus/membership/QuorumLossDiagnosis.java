@@ -5,8 +5,10 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
+import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.RaftPort;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,9 +28,6 @@ import org.slf4j.LoggerFactory;
 final class QuorumLossDiagnosis {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumLossDiagnosis.class);
 
-    /** How long there must be no leader before it is reported, because a normal election takes a moment. */
-    private static final long TIMEOUT_NANOS = 5_000_000_000L;
-
     private static final long RESPONSE_MS = 1_000;
 
     private static final String EMPTY =
@@ -38,6 +37,7 @@ final class QuorumLossDiagnosis {
     private final RaftPort raft;
     private final VoterStatus voters;
     private final PeerAddress self;
+    private final Duration reportAfter;
     /** Used by one thread. */
     private long leaderSeenAt;
 
@@ -46,10 +46,11 @@ final class QuorumLossDiagnosis {
     /** The diagnosis in one sentence. Empty if there is a leader or recently was one, or if the cause is unknown. */
     private volatile String reason = "";
 
-    QuorumLossDiagnosis(RaftPort raft, VoterStatus voters, PeerAddress self) {
+    QuorumLossDiagnosis(RaftPort raft, VoterStatus voters, ReplicaOptions options) {
         this.raft = raft;
         this.voters = voters;
-        this.self = self;
+        this.self = options.self();
+        this.reportAfter = options.timings().waits().noLeaderReport();
     }
 
     /** Adds the diagnosis to a status response. */
@@ -65,7 +66,7 @@ final class QuorumLossDiagnosis {
             checked = true;
             leaderSeenAt = now;
             reason = "";
-        } else if (now - leaderSeenAt > TIMEOUT_NANOS) {
+        } else if (now - leaderSeenAt > reportAfter.toNanos()) {
             String found = OwnMembership.isAdmitted(raft.division())
                     ? query(List.copyOf(raft.division().getRaftConf().getCurrentPeers()))
                     : "waiting to be added to a cluster: store member add " + self.name() + " --client "

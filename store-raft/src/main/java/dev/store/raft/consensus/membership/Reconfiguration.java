@@ -3,6 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.ReplicaException;
+import dev.store.raft.ReplicaOptions.Timings;
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.replication.Appenders;
 import dev.store.raft.consensus.replication.RaftPort;
@@ -44,7 +45,6 @@ final class Reconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
     private static final int MAX_ATTEMPTS = 4;
     private static final long KEEP_MOVING_MS = 1_000;
-    private static final Duration MIN_RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     /** How long no replacement starts after another request, so that the request does not lose a race against it. */
     private static final Duration REPLACEMENT_DELAY = Duration.ofSeconds(2);
 
@@ -56,12 +56,13 @@ final class Reconfiguration {
     private final AtomicReference<@Nullable Staging> staging = new AtomicReference<>();
     private long noReplacementBeforeNanos = System.nanoTime();
 
-    Reconfiguration(RaftPort raft, Appenders appenders, VoterProbe probe, Duration electionMax, Runnable appendNoOp) {
+    Reconfiguration(RaftPort raft, Appenders appenders, VoterProbe probe, Timings timings, Runnable appendNoOp) {
         this.raft = raft;
         this.appenders = appenders;
         this.probe = probe;
         this.appendNoOp = appendNoOp;
-        this.responseTimeout = Collections.max(List.of(MIN_RESPONSE_TIMEOUT, electionMax.multipliedBy(3)));
+        this.responseTimeout = Collections.max(
+                List.of(timings.waits().joinerResponse(), timings.electionMax().multipliedBy(3)));
     }
 
     /** Completes when the next configuration is in effect. */
