@@ -20,9 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that calls fail over to other members within their timeout, and that reads stay monotonic. */
 @Timeout(60)
+@Isolated("its calls must reach a member within short timeouts")
 class FailoverTest {
     private final FakeStore store = new FakeStore();
     private FakeMember one;

@@ -34,7 +34,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,12 @@ final class FakeMember implements AutoCloseable {
     }
 
     private record Misbehaviour(Fault fault, ErrorCode code) {}
+
+    /** Between the ranges of the other modules' tests, and below the kernel's ephemeral range. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(9_000 + ThreadLocalRandom.current().nextInt(1_500));
+
+    private static final int LAST_PORT = 11_999;
 
     private final FakeStore store;
     private final long id;
@@ -74,7 +82,7 @@ final class FakeMember implements AutoCloseable {
         this.id = id;
         this.credentials = credentials;
         this.guard = guard;
-        this.server = start(0, others);
+        this.server = startOnUnusedPort(others);
         this.port = server.getPort();
     }
 
@@ -169,6 +177,19 @@ final class FakeMember implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         server.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
+    }
+
+    /** Never uses a port twice, so that a concurrent test cannot respond at the address of a stopped member. */
+    private Server startOnUnusedPort(BindableService... others) throws IOException {
+        while (true) {
+            try {
+                return start(NEXT_PORT.getAndIncrement(), others);
+            } catch (IOException taken) {
+                if (NEXT_PORT.get() > LAST_PORT) {
+                    throw taken;
+                }
+            }
+        }
     }
 
     private Server start(int port, BindableService... others) throws IOException {

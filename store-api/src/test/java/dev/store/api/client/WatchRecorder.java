@@ -43,8 +43,10 @@ final class WatchRecorder implements WatchListener {
     public synchronized void onEvents(WatchEvents batch) {
         check(!inSnapshot, "no events within a snapshot");
         for (WatchEvent event : batch.events()) {
-            check(event.revision() > revision || (partial && event.revision() == revision), "ordered: " + event);
-            check(event.revision() <= batch.revision(), "batch: " + batch);
+            boolean ordered = event.revision() > revision || (partial && event.revision() == revision);
+            if (!ordered || event.revision() > batch.revision()) {
+                throw new AssertionError("out of order after revision " + revision + ": " + event + " in " + batch);
+            }
             events.add(event.entry().utf8());
         }
         check(batch.revision() >= revision, "revision only rises");
