@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.locks.HeldLock;
+import dev.store.raft.consensus.internals.RatisInternals;
+import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
@@ -13,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Tests that followers of an idle cluster learn of the last commit without waiting for the next heartbeat. */
 class IdleClusterTest {
@@ -25,35 +29,16 @@ class IdleClusterTest {
             "raft.election-timeout-min", "40s", "raft.election-timeout-max", "50s", "peer.propose-timeout", "60s");
 
     private static final int ROUNDS = 20;
-    private static final int START_ATTEMPTS = 4;
 
     @TempDir
     Path directory;
 
-    private TestCluster started;
-
-    /**
-     * After a split vote in the first election, the next election is 40 s away. Starting a new cluster is faster than
-     * waiting.
-     */
-    @BeforeEach
-    void start() throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                started = TestCluster.start(directory.resolve("attempt-" + attempt), 3, RARE_HEARTBEATS);
-                return;
-            } catch (AssertionError noLeader) {
-                if (attempt == START_ATTEMPTS) {
-                    throw noLeader;
-                }
-            }
-        }
-    }
-
     @Test
     @Timeout(120) // Each wait for a heartbeat would take 10 s on average.
-    void noReadAndNoHandOverOfALockWaitsForAHeartbeat() {
-        try (TestCluster cluster = started) {
+    void noReadAndNoHandOverOfALockWaitsForAHeartbeat() throws IOException {
+        try (TestCluster cluster = TestCluster.launch(directory, 3, RARE_HEARTBEATS)) {
+            electFirstLeader(cluster);
+            cluster.awaitReady();
             List<StoreClient> members = new ArrayList<>();
             for (Node node : cluster.nodes()) {
                 members.add(StoreClient.builder()
@@ -73,6 +58,40 @@ class IdleClusterTest {
                 held = waiting.join();
             }
             members.forEach(StoreClient::close);
+        }
+    }
+
+    /** After a split vote, the next election would be 40 s away. So one member's timer fires each second, as it does by default. */
+    private static void electFirstLeader(TestCluster cluster) {
+        List<RaftServer.Division> members = cluster.nodes().stream()
+                .map(node -> RatisInternals.call(node.server().replica(), "core"))
+                .map(core -> ((RaftPort) RatisInternals.call(core, "raft")).division())
+                .toList();
+        long start = System.nanoTime();
+        AtomicLong fired = new AtomicLong();
+        TestCluster.await("the first election", () -> {
+            if (members.stream().anyMatch(member -> member.getInfo().isLeader())) {
+                return members.stream().anyMatch(member -> member.getInfo().isLeaderReady());
+            }
+            long second = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+            if (fired.getAndSet(second) < second
+                    && members.stream().noneMatch(member -> member.getInfo().isCandidate())) {
+                fireElectionTimer(members.get((int) (second % members.size())));
+            }
+            return false;
+        });
+    }
+
+    /** Does what a follower's election timer does when it expires: it starts a pre-vote. */
+    private static void fireElectionTimer(RaftServer.Division member) {
+        synchronized (member) {
+            if (member.getInfo().isFollower() && member.getInfo().getLeaderId() == null) {
+                ReflectionSupport.invokeMethod(
+                        ReflectionSupport.findMethod(member.getClass(), "changeToCandidate", boolean.class)
+                                .orElseThrow(),
+                        member,
+                        false);
+            }
         }
     }
 }

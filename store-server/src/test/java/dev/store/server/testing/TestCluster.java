@@ -60,6 +60,18 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts a cluster and waits until all its members are ready. */
     public static TestCluster start(Path directory, int size, Map<String, String> settings) throws IOException {
+        TestCluster cluster = launch(directory, size, settings);
+        try {
+            cluster.awaitReady();
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+        return cluster;
+    }
+
+    /** Starts the members of a new cluster, without waiting for their first election. */
+    public static TestCluster launch(Path directory, int size, Map<String, String> settings) throws IOException {
         TestCluster cluster = new TestCluster(directory, settings);
         for (int i = 1; i <= size; i++) {
             cluster.nodes.add(new Node("n" + i, freePort(), freePort()));
@@ -68,7 +80,6 @@ public final class TestCluster implements AutoCloseable {
             for (Node node : cluster.nodes) {
                 cluster.startNode(node, Map.of("cluster.members", cluster.memberList()));
             }
-            cluster.awaitReady();
         } catch (IOException | RuntimeException | Error e) {
             cluster.close();
             throw e;
@@ -189,19 +200,18 @@ public final class TestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Transfers leadership to a node. */
+    /** Transfers leadership to a node with one request, which must succeed. */
     public void handLeadershipTo(Node target) {
         disrupted = true;
-        awaitServed("a transfer of leadership", () -> {
-            String leader = leader().cluster()
-                    .transferLeadership(TransferLeadershipRequest.newBuilder()
-                            .setName(target.name())
-                            .build())
-                    .getLeader();
-            if (!leader.equals(target.name())) {
-                throw new AssertionError("asked for " + target.name() + " to lead, but the response names " + leader);
-            }
-        });
+        await("the target is ready", target::ready);
+        String leader = leader().cluster()
+                .transferLeadership(TransferLeadershipRequest.newBuilder()
+                        .setName(target.name())
+                        .build())
+                .getLeader();
+        if (!leader.equals(target.name())) {
+            throw new AssertionError("asked for " + target.name() + " to lead, but the response names " + leader);
+        }
         await("the target leads", () -> leader() == target);
     }
 

@@ -11,7 +11,11 @@ import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockClient;
 import dev.store.api.locks.LockSpec;
 import dev.store.api.locks.LockState;
+import dev.store.api.v1.ReadOptions;
 import dev.store.network.TcpProxy;
+import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.ScopedKey;
 import dev.store.server.testing.Seeds;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
@@ -262,6 +266,18 @@ class AbandonedWaitTest {
         waits.join().close();
     }
 
+    private static long parties(String barrier) {
+        KeyRange range = KeyRange.prefix(ScopedKey.prefix(ScopedKey.DEFAULT_NAMESPACE, ScopedKey.RECORD_AREA)
+                .concat(BarrierCommands.partiesPrefix(barrier)));
+        try (KeyspaceView view = cluster.node(0)
+                .server()
+                .replica()
+                .read(ReadOptions.getDefaultInstance(), LONG)
+                .join()) {
+            return view.count(range, 0);
+        }
+    }
+
     private static ErrorCode code(CompletableFuture<?> call) {
         return call.handle((done, failure) -> GrpcErrors.fromGrpc(failure).code())
                 .join();
@@ -273,8 +289,9 @@ class AbandonedWaitTest {
         LockClient locks = keeping(mine);
         locks.barrier(name, 2).enter(LONG).cancel(true);
         CompletableFuture<Void> canceled = locks.barrier(name, 2).enter();
-        LockSupport.parkNanos(100_000_000);
+        TestCluster.await("the party has entered", () -> parties(name) > 0 || canceled.isDone());
         canceled.cancel(true);
+        TestCluster.await("the party has left", () -> parties(name) == 0);
 
         Barrier second = other.locks().barrier(name, 2);
         assertThat(code(second.enter(Duration.ofMillis(300)))).isEqualTo(ErrorCode.WAIT_TIMEOUT);

@@ -16,6 +16,7 @@ import dev.store.api.v1.EnterBarrierRequest;
 import dev.store.api.v1.EnterBarrierResponse;
 import dev.store.api.v1.LeaveBarrierRequest;
 import dev.store.api.v1.LeaveBarrierResponse;
+import dev.store.api.v1.LockHolder;
 import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.ObserveLockRequest;
 import dev.store.api.v1.ObserveLockResponse;
@@ -91,11 +92,17 @@ class CoordinationTest {
     }
 
     @Test
-    void proclamationLeavesTokenAndOwnerAsTheyWere() {
+    void proclamationLeavesTokenAndOwnerAsTheyWere() throws InterruptedException {
         LockCaller a = caller(0, "a");
         long token = a.lock(name).get().getToken();
 
         stub(1).proclaim(proclaim(token, "new"));
+
+        Observer observer = new Observer(2);
+        LockHolder holder = observer.awaitValue("new").getHolder();
+        observer.close();
+        assertThat(holder.getToken()).isEqualTo(token);
+        assertThat(holder.getOwner()).isEqualTo("a");
         a.unlock(name, token);
     }
 
