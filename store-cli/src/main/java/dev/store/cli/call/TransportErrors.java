@@ -115,7 +115,8 @@ final class TransportErrors {
         }
         Status status = Status.fromCode(code).withDescription(message == null ? code.name() : percentDecoded(message));
         StoreException error = GrpcErrors.fromStatus(status, trailers, null);
-        if (error.code() == ErrorCode.UNIMPLEMENTED) {
+        // A member that has disabled the service names the setting, and its message says what to do.
+        if (error.code() == ErrorCode.UNIMPLEMENTED && !error.details().containsKey("setting")) {
             return new StoreException(
                     error.code(),
                     endpoint + ": does not implement this method; is this the client port? (" + error.getMessage()

@@ -72,7 +72,7 @@ public final class RolloutWait {
                 status = client.unary(XdsMethods.rollout(), change);
                 done = status.getPending() == 0 && (status.getSilentMembersCount() == 0 || status.getRejected() > 0);
             } catch (StoreException e) {
-                error = e.code() == ErrorCode.UNIMPLEMENTED
+                error = e.code() == ErrorCode.UNIMPLEMENTED && !e.details().containsKey("setting")
                         ? "the member is too old to report it; upgrade the cluster"
                         : String.valueOf(e.getMessage());
                 done = ExitCode.of(e.code()) != ExitCode.UNAVAILABLE;

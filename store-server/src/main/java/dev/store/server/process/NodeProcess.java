@@ -11,6 +11,7 @@ import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.ProcessLog;
 import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.settings.Adapter;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
@@ -66,7 +67,7 @@ public final class NodeProcess implements FatalHandler {
         if (settings.http().chosen()) {
             settings.http().listen().ifPresent(listen -> PortCheck.check("http.listen", listen));
         }
-        if (settings.dns().chosen()) {
+        if (settings.dns().chosen() && settings.adapters().isEnabled(Adapter.DNS)) {
             settings.dns().listen().ifPresent(listen -> PortCheck.checkWithUdp("dns.listen", listen));
         }
         DataDirectoryCheck.check(settings.node().data());

@@ -5,6 +5,7 @@ import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsCatalog;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** All settings of a node, with one component for each section of {@code store.yaml}. */
 public record ServerSettings(
@@ -25,12 +26,14 @@ public record ServerSettings(
         AccessSettings access,
         AuditSettings audit,
         TracingSettings tracing,
-        LogSettings log) {
+        LogSettings log,
+        AdapterSettings adapters) {
 
     public static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(
             NodeSettings.SECTION,
             ClientSettings.SECTION,
             HttpSettings.SECTION,
+            AdapterSettings.SECTION,
             ConsoleSettings.SECTION,
             DnsSettings.SECTION,
             ConsulSettings.SECTION,
@@ -46,6 +49,48 @@ public record ServerSettings(
             AuditSettings.SECTION,
             TracingSettings.SECTION,
             LogSettings.SECTION));
+
+    /** The released form without {@code adapters}, which are all enabled. */
+    public ServerSettings(
+            NodeSettings node,
+            ClientSettings client,
+            HttpSettings http,
+            ConsoleSettings console,
+            DnsSettings dns,
+            ConsulSettings consul,
+            RaftSettings raft,
+            TlsSettings tls,
+            ClusterSettings cluster,
+            SnapshotSettings snapshot,
+            HistorySettings history,
+            LimitsSettings limits,
+            PeerSettings peer,
+            ChecksSettings checks,
+            AccessSettings access,
+            AuditSettings audit,
+            TracingSettings tracing,
+            LogSettings log) {
+        this(
+                node,
+                client,
+                http,
+                console,
+                dns,
+                consul,
+                raft,
+                tls,
+                cluster,
+                snapshot,
+                history,
+                limits,
+                peer,
+                checks,
+                access,
+                audit,
+                tracing,
+                log,
+                new AdapterSettings(Set.of()));
+    }
 
     /** The released form without {@code console} and {@code consul}, which get their defaults. */
     public ServerSettings(
@@ -105,7 +150,8 @@ public record ServerSettings(
                 new AccessSettings(values),
                 new AuditSettings(values),
                 new TracingSettings(values),
-                new LogSettings(values));
+                new LogSettings(values),
+                new AdapterSettings(values));
         // Invalid values were replaced by defaults, which could cause misleading errors in the checks across sections.
         if (values.allValid()) {
             checkPorts(values);
@@ -121,6 +167,9 @@ public record ServerSettings(
                 raft.listen(),
                 "an address other than client.listen");
         checkApart(values, HttpSettings.LISTEN, http.listen());
+        if (!adapters.isEnabled(Adapter.DNS)) {
+            return;
+        }
         checkApart(values, DnsSettings.LISTEN, dns.listen());
         values.check(
                 dns.listen().isEmpty()

@@ -206,6 +206,16 @@ public class SettingsLoaderTest {
     }
 
     @Test
+    void eachAdapterHasItsOwnSwitch() {
+        for (Adapter adapter : Adapter.values()) {
+            assertThat(load(Map.of("STORE_ADAPTERS_" + adapter, "false"), Map.of())
+                            .adapters()
+                            .disabled())
+                    .containsExactly(adapter);
+        }
+    }
+
+    @Test
     void flagsBeatTheEnvironmentWhichBeatsTheFileWhichBeatsDefaults() throws IOException {
         Path file = file("cluster: {name: file}\nlog: {level: warn}\nnode: {name: from-file}");
 

@@ -1,6 +1,7 @@
 package dev.store.server.core.grpc;
 
 import dev.store.api.Limits;
+import dev.store.api.error.StoreException;
 import dev.store.server.core.auth.AuthorizedHandler;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.CallerResolver;
@@ -85,6 +86,7 @@ public final class GrpcPort {
     private final ConnectionRegistry open = new ConnectionRegistry();
     private final OpenCalls calls = OpenCalls.ofHeap();
     private final LargeResponseInterceptor responses;
+    private final RefusedMethods refused = new RefusedMethods();
     private final List<String> services = new ArrayList<>();
     private final List<ServerServiceDefinition> guarded = new ArrayList<>();
 
@@ -107,6 +109,7 @@ public final class GrpcPort {
                 .workerEventLoopGroup(eventLoops)
                 .channelFactory(open::listener)
                 .directExecutor()
+                .fallbackHandlerRegistry(refused)
                 .withChildOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -191,6 +194,11 @@ public final class GrpcPort {
      */
     public GrpcPort addInternal(BindableService service) {
         return addGuarded(ServerInterceptors.intercept(service, memberChecks), responses, failures);
+    }
+
+    /** Fails the calls of unknown methods whose full names begin with a prefix. Anyone may see the error. */
+    public void refuse(String prefix, StoreException error) {
+        refused.add(prefix, error);
     }
 
     /** The authorizer of this port. */

@@ -88,6 +88,12 @@ public final class Routes {
         return this;
     }
 
+    /** Fails the requests for a path, or for all paths below one that ends with a slash. Anyone may see the error. */
+    public void refuse(String path, StoreException error) {
+        HttpService refusal = (context, request) -> ApiErrors.refusal(context, error);
+        server.service((path.endsWith("/") ? "prefix:" : "exact:") + path, refusal.decorate(this::guard));
+    }
+
     /** Lets pages of the node's own origin request the paths with this prefix on every port, see {@link OriginFilter}. */
     public Routes allowOwnPages(String prefix) {
         ownPagePrefixes.add(prefix);

@@ -27,20 +27,23 @@ import dev.store.server.service.maintenance.MaintenanceModule;
 import dev.store.server.service.quota.QuotaModule;
 import dev.store.server.service.traffic.GatewayModule;
 import dev.store.server.service.traffic.TrafficModule;
+import dev.store.server.settings.Adapter;
+import dev.store.server.settings.AdapterSettings;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Creates the modules that every node runs. */
+/** Creates the modules of a node. The classes of a disabled adapter are never loaded. */
 public final class BuiltInModules {
     private BuiltInModules() {}
 
-    public static List<ServerModule> of(NodeThreads threads) {
+    public static List<ServerModule> of(NodeThreads threads, AdapterSettings adapters) {
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
         DiscoveryModule services = new DiscoveryModule(threads.watches());
         GatewayParser gateway = new GatewayParser(ConfigModule.trees());
         GatewayView gateways = new GatewayView(gateway);
         GatewayCertificates certificates = new GatewayCertificates();
-        return List.of(
+        List<ServerModule> modules = new ArrayList<>(List.of(
                 new KvModule(),
                 new MaintenanceModule(),
                 services,
@@ -54,13 +57,28 @@ public final class BuiltInModules {
                 new AccessModule(),
                 new AuditModule(),
                 new QuotaModule(),
-                new EventsModule(),
-                new ConsoleModule(),
-                new EtcdModule(),
-                new ConsulModule(services.known()),
-                new SpringModule(),
-                new EurekaModule(services.known()),
-                new DnsModule(services.known()),
-                new XdsModule(services.known(), policies, gateways, certificates, threads.watches()));
+                new EventsModule()));
+        for (Adapter adapter : Adapter.values()) {
+            if (!adapters.isEnabled(adapter)) {
+                modules.add(new DisabledAdapter(adapter));
+                continue;
+            }
+            ServerModule module =
+                    switch (adapter) {
+                        case ETCD -> new EtcdModule();
+                        case CONSUL -> new ConsulModule(services.known());
+                        case EUREKA -> new EurekaModule(services.known());
+                        case SPRING -> new SpringModule();
+                        case DNS -> new DnsModule(services.known());
+                        case XDS ->
+                            new XdsModule(services.known(), policies, gateways, certificates, threads.watches());
+                        case JSON -> new ConsoleModule();
+                    };
+            modules.add(module);
+        }
+        if (!adapters.isEnabled(Adapter.XDS)) {
+            modules.add(new DisabledXds(certificates));
+        }
+        return modules;
     }
 }

@@ -26,16 +26,13 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionMonitor.class);
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /**
-     * How long a Raft follower remembers a change of services. After this time, it leaves the examination of sessions
-     * to the leader.
-     */
-    private static final Duration FOLLOWER_RETENTION = Duration.ofSeconds(10);
+    /** How long a Raft follower leaves a change to the leader. It then examines it too, because the leader may run without this adapter. */
+    private static final Duration FOLLOWER_DELAY = Duration.ofSeconds(5);
 
     private final ServerContext context;
     private final SessionInvalidator invalidator;
 
-    /** When each namespace last changed, if no pass has started since. */
+    /** When each namespace first changed since the start of its last pass. */
     private final Map<String, Long> changedAtNanos = new HashMap<>();
 
     /** The last pass of each namespace, until it has finished. */
@@ -78,7 +75,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
     }
 
     private synchronized void markChanged(String namespace) {
-        changedAtNanos.put(namespace, System.nanoTime());
+        changedAtNanos.putIfAbsent(namespace, System.nanoTime());
     }
 
     /** Completes when the sessions of a namespace have been examined since its last change. It never fails. */
@@ -116,15 +113,8 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
         return invalidator.run(namespace);
     }
 
-    /** Starts the passes of a new leader, and repeats those that have failed. */
+    /** Starts the passes of a new term and of a follower, and repeats those that have failed. */
     private void tick() {
-        if (!context.replica().isLeader()) {
-            long now = System.nanoTime();
-            synchronized (this) {
-                changedAtNanos.values().removeIf(changedAt -> now - changedAt > FOLLOWER_RETENTION.toNanos());
-            }
-            return;
-        }
         long term = context.replica().term();
         if (term != examinedTerm && context.replica().info().ready()) {
             examinedTerm = term;
@@ -133,9 +123,13 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
                     .distinct()
                     .forEach(this::markChanged);
         }
+        long dueAtNanos = System.nanoTime() - (context.replica().isLeader() ? 0 : FOLLOWER_DELAY.toNanos());
         List<String> namespaces;
         synchronized (this) {
-            namespaces = List.copyOf(changedAtNanos.keySet());
+            namespaces = changedAtNanos.entrySet().stream()
+                    .filter(change -> change.getValue() - dueAtNanos <= 0)
+                    .map(Map.Entry::getKey)
+                    .toList();
         }
         for (String namespace : namespaces) {
             var unused = awaitExamined(namespace);
