@@ -118,13 +118,14 @@
     <test.process.excluded>none</test.process.excluded>
     <!-- Cluster tests mostly wait for elections and leases, so there are more test JVMs than cores. -->
     <test.forks>3</test.forks>
+    <test.heap>-Xmx1g</test.heap>
     <!-- Flags that only newer JDKs accept. A profile below sets them. -->
     <test.jvm.newer/>
     <!-- Huge pages save CPU time. Where they are not available, the JVM ignores the request silently. -->
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.pages>
     <!-- Tests are too short for the optimizing compiler (C2) to repay the CPU time that it takes from them. -->
     <!-- With no dead space in the old generation, tests can measure the heap. Test key stores need no slow password hash. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
+    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
   </properties>
 
   <dependencyManagement>

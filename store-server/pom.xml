@@ -15,8 +15,9 @@
   <description>The server process: settings, services and protocol adapters</description>
 
   <properties>
-    <!-- These tests mostly wait for elections and leases. With three JVMs, two cores were idle half of the time. -->
-    <test.forks>6</test.forks>
+    <!-- Classes run concurrently in one JVM; see junit-platform.properties. -->
+    <test.forks>1</test.forks>
+    <test.heap>-Xms1g -Xmx2g</test.heap>
     <console.path>dev/store/server/console/web</console.path>
     <!-- The groups of the console's libraries. Their files are unpacked into this jar, so their jars stay off the class path. -->
     <console.groups>org.mvnpm,org.webjars</console.groups>

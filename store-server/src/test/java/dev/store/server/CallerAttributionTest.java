@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -138,6 +139,7 @@ class CallerAttributionTest {
     void theLeaderLogsTheCallerOfALeadershipTransfer() {
         Logger log = (Logger) LoggerFactory.getLogger("dev.store.raft.consensus.LocalMember");
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
         lines.start();
         log.addAppender(lines);
         try {
@@ -151,6 +153,6 @@ class CallerAttributionTest {
 
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("transferred leadership: for=anonymous from=" + CLIENT + " interface=store.v1");
+                .containsOnlyOnce("transferred leadership: for=anonymous from=" + CLIENT + " interface=store.v1");
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.crossprotocol;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the large responses of each HTTP interface count against the response memory budget. */
 @Timeout(120)
+@Isolated("fills a memory budget of the process")
 class LargeHttpResponseMemoryTest {
     private static final ResponseMemory MEMORY = ResponseMemory.ofProcess();
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * <p>A test may stop or add nodes and move the leadership; the next test then gets a new cluster. The cluster does not outlive
  * its class, because three idle nodes use as much CPU in 15 seconds as it takes to start them.
  */
-public final class SharedCluster implements BeforeEachCallback, AfterAllCallback {
+public final class SharedCluster implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
     private final int size;
     private final boolean namespacePerTest;
     private @Nullable Running running;
@@ -66,7 +66,7 @@ public final class SharedCluster implements BeforeEachCallback, AfterAllCallback
     @Override
     public synchronized void beforeEach(ExtensionContext context) {
         if (running != null && running.cluster().wasDisrupted()) {
-            discard(context);
+            close();
         }
         TestCluster cluster = get();
         if (namespacePerTest) {
@@ -77,46 +77,23 @@ public final class SharedCluster implements BeforeEachCallback, AfterAllCallback
 
     @Override
     public void afterAll(ExtensionContext context) {
-        discard(context);
+        close();
     }
 
-    private synchronized void discard(ExtensionContext context) {
-        if (running != null) {
-            context.getRoot()
-                    .getStore(ExtensionContext.Namespace.GLOBAL)
-                    .computeIfAbsent(Shutdowns.class, type -> new Shutdowns(), Shutdowns.class)
-                    .start(running);
-            running = null;
+    @Override
+    public synchronized void close() {
+        Running stopping = running;
+        running = null;
+        if (stopping == null) {
+            return;
         }
-    }
-
-    /**
-     * Stops clusters in the background, because Ratis idles for up to a second when it closes its log. JUnit closes this
-     * after the last test, which waits for all of them and reports their failures.
-     */
-    private static final class Shutdowns implements AutoCloseable {
-        private final List<CompletableFuture<Void>> started = new ArrayList<>();
-
-        void start(Running running) {
-            started.add(CompletableFuture.runAsync(
-                    () -> stop(running), task -> new Thread(task, "test-cluster-shutdown").start()));
-        }
-
-        private static void stop(Running running) {
-            running.cluster().close();
-            try (Stream<Path> files = Files.walk(running.directory())) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+        stopping.cluster().close();
+        try (Stream<Path> files = Files.walk(stopping.directory())) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
             }
-        }
-
-        @Override
-        public void close() {
-            CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-                    .join();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.compat.etcd;
 
+import dev.store.server.testing.SharesNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that the client port serves HTTP/1 as well as gRPC, as etcd's does. */
 @Timeout(60)
+@SharesNode
 class ClientPortHttpTest extends OneEtcdNode {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds;
 
+import org.junit.jupiter.api.parallel.ResourceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests mutual TLS and authorization between grpc-java applications, as a traffic policy requires it. */
+@ResourceLock("xDS name resolver")
 class EncryptedApplicationTest extends OneNode {
 
     private final String service = "vault-" + UUID.randomUUID();

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds;
 
+import org.junit.jupiter.api.parallel.ResourceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a real grpc-java client that gets its configuration from a member through xDS. */
+@ResourceLock("xDS name resolver")
 class GrpcApplicationTest extends OneNode {
     private static final String SCHEME = "xds-test";
 

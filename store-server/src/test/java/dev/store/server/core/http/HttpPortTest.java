@@ -1,5 +1,6 @@
 package dev.store.server.core.http;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpResponse;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the routing, limits and connection hand-over of the HTTP server. */
 @Timeout(60)
+@Isolated("fills a memory budget of the process")
 class HttpPortTest {
     private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
 

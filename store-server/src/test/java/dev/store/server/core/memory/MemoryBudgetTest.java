@@ -1,5 +1,6 @@
 package dev.store.server.core.memory;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests the overall memory budget and its warnings. */
+@Isolated("reads the log")
 class MemoryBudgetTest {
     private static final long MIB = 1 << 20;
 

@@ -1,5 +1,6 @@
 package dev.store.server.core.peer;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.consensus.transport.PortProbe;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that members connect to each other directly, whatever proxy the JVM is configured with. */
 @Timeout(60)
+@Isolated("sets the default proxy")
 class ProxySettingsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

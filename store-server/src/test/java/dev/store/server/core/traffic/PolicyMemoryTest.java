@@ -1,5 +1,6 @@
 package dev.store.server.core.traffic;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the memory estimate of traffic policies is close to their real heap usage. */
 @Tag("full")
+@Isolated("measures the heap")
 class PolicyMemoryTest {
     private static final int POLICIES = 1_500;
     private static final ObjectMapper JSON = new ObjectMapper();

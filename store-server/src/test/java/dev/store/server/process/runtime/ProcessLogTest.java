@@ -1,5 +1,6 @@
 package dev.store.server.process.runtime;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests log levels, the forwarding of library logs, and the detection of out-of-memory errors in log events. */
+@Isolated("reads the log")
 class ProcessLogTest {
     private final java.util.logging.Logger root = LogManager.getLogManager().getLogger("");
     private final Handler[] before = root.getHandlers();

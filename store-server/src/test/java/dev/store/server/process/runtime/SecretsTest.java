@@ -1,5 +1,6 @@
 package dev.store.server.process.runtime;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests that passwords and tokens never reach logs, stored data or errors, at any log level. */
+@Isolated("reads the log")
 class SecretsTest {
     /** Matches all passwords of the test, and all tokens. */
     private static final Pattern SECRET = Pattern.compile("canary-[a-z]+|st[ot]_[A-Za-z0-9_-]{43}");

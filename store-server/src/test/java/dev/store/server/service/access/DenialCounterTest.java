@@ -1,5 +1,6 @@
 package dev.store.server.service.access;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests the counting and logging of denied requests. */
+@Isolated("reads the log")
 class DenialCounterTest {
     private final AtomicLong nanos = new AtomicLong();
     private final DenialCounter denials = new DenialCounter(nanos::get);

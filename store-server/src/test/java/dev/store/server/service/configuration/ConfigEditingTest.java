@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration;
 
+import dev.store.server.testing.SharesNode;
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the calls that an editor needs: validation with positions, and browsing. */
+@SharesNode
 class ConfigEditingTest extends OneConfigNode {
     private static final String SCHEMA = """
             {"properties": {"db": {"properties": {"port": {"const": 1}}, "additionalProperties": false},

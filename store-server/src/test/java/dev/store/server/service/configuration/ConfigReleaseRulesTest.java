@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration;
 
+import dev.store.server.testing.SharesNode;
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.content;
 import static dev.store.server.service.configuration.ConfigCalls.get;
@@ -27,6 +28,7 @@ import dev.store.api.v1.ConfigType;
 import org.junit.jupiter.api.Test;
 
 /** Tests content validation, schemas, canary releases and placeholders over gRPC. */
+@SharesNode
 class ConfigReleaseRulesTest extends OneConfigNode {
     @Test
     void malformedContentIsRejectedWithItsPosition() {

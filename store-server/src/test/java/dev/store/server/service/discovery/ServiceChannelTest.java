@@ -1,5 +1,6 @@
 package dev.store.server.service.discovery;
 
+import org.junit.jupiter.api.parallel.ResourceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that grpc-java channels on {@code store:///SERVICE} choose the same instances as Store's balancers. */
 @Timeout(60)
+@ResourceLock("store name resolver")
 class ServiceChannelTest {
     @TempDir
     Path directory;

@@ -1,5 +1,6 @@
 package dev.store.server.service.discovery;
 
+import org.junit.jupiter.api.parallel.ResourceLock;
 import static dev.store.server.service.discovery.DiscoveryCalls.every;
 import static dev.store.server.service.discovery.DiscoveryCalls.ids;
 import static dev.store.server.service.discovery.DiscoveryCalls.persistent;
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Java discovery client against three real nodes, some of which stop. */
 @Timeout(180)
+@ResourceLock("store name resolver")
 class ServicesClientTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);

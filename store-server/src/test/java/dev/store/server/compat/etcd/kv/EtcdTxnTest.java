@@ -1,5 +1,6 @@
 package dev.store.server.compat.etcd.kv;
 
+import dev.store.server.testing.SharesNode;
 import static dev.store.server.compat.etcd.EtcdStubs.bytes;
 import static dev.store.server.compat.etcd.EtcdStubs.deleteOf;
 import static dev.store.server.compat.etcd.EtcdStubs.modifiedAt;
@@ -21,6 +22,7 @@ import io.grpc.Status.Code;
 import org.junit.jupiter.api.Test;
 
 /** Tests transactions through etcd's KV service. */
+@SharesNode
 class EtcdTxnTest extends OneEtcdNode {
     @Test
     void theBranchThatTheComparesChooseIsApplied() {

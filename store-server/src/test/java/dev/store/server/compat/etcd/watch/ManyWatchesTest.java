@@ -1,5 +1,6 @@
 package dev.store.server.compat.etcd.watch;
 
+import dev.store.server.testing.SharesNode;
 import static dev.store.server.compat.etcd.EtcdStubs.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests thousands of watches on one stream, which is how etcd's Go client sends them. */
+@SharesNode
 class ManyWatchesTest extends OneEtcdNode {
     private static final int WATCHES = 5_000;
 

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.stream;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a subscription uses no more memory than the estimate on which the subscription limit is based. */
 @Tag("full")
+@Isolated("measures the heap")
 class SubscriptionMemoryTest {
     private static final int CLIENTS = 100;
     private static final int NAMES = 1_000;

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.format;
 
+import dev.store.server.testing.SharesNode;
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
@@ -26,6 +27,7 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 /** Tests small YAML content that aliases expand into a very large tree. */
+@SharesNode
 class LargeTreesTest extends OneConfigNode {
     /** An anchored string that is referenced many times, like a certificate bundle. */
     private static String bundle(int characters, int uses) {

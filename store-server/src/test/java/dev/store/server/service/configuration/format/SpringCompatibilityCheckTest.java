@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.format;
 
+import dev.store.server.testing.SharesNode;
 import static dev.store.api.v1.ConfigType.CONFIG_TYPE_PROPERTIES;
 import static dev.store.api.v1.ConfigType.CONFIG_TYPE_YAML;
 import static dev.store.server.service.configuration.ConfigCalls.config;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a schema never silently accepts a value that a Spring application reads differently. */
+@SharesNode
 class SpringCompatibilityCheckTest extends OneConfigNode {
     private static Optional<String> difference(ConfigType type, String text) {
         ByteString content = ByteString.copyFromUtf8(text);
