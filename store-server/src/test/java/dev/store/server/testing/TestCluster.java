@@ -252,12 +252,20 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // The leader stops last, so that no election starts.
+        Node leader = findLeader();
         // A thread for each node: stopping is mostly waiting, and the common pool may have only one.
         CompletableFuture.allOf(nodes.stream()
+                        .filter(node -> node != leader)
                         .map(node -> CompletableFuture.runAsync(
                                 node::stop, task -> new Thread(task, "stop-" + node.name).start()))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
+        if (leader != null) {
+            // Uses up its one attempt to find a successor, for which it would wait in vain.
+            leader.server().replica().handOver(Duration.ZERO);
+            leader.stop();
+        }
         forwarders.forEach(TcpProxy::close);
     }
 
@@ -272,7 +280,7 @@ public final class TestCluster implements AutoCloseable {
     private void startNode(Node node, Map<String, String> membership) throws IOException {
         // Its default HTTP and DNS ports may belong to another node.
         Map<String, String> flags = new LinkedHashMap<>(Map.of("http.listen", "", "dns.listen", ""));
-        // When all nodes stop at once, the leader would wait in vain for a leadership transfer.
+        // Limits how long a leader without a majority waits for a leadership transfer.
         flags.put("node.shutdown-timeout", "2s");
         flags.putAll(settings);
         flags.putAll(membership);
