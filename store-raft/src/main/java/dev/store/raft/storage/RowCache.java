@@ -39,8 +39,8 @@ public final class RowCache {
 
     // All guarded by this. A position counts the bytes that were ever appended, and never wraps.
     private final @Nullable ByteBuffer[] blocks;
-    private final long[] positions;
-    private final int[] hashes;
+    private long[] positions;
+    private int[] hashes;
 
     /** The number of puts for the keys that share a stripe. */
     private final int[] puts = new int[STRIPES];
@@ -99,6 +99,13 @@ public final class RowCache {
         if (slot >= 0) {
             positions[slot] = 0;
         }
+    }
+
+    /** Drops all rows and nearly all of the index. Readers that are still running get correct results. */
+    public synchronized void release() {
+        Arrays.fill(blocks, null);
+        positions = new long[WAYS];
+        hashes = new int[WAYS];
     }
 
     /** Returns the bytes of the index and of the blocks that are allocated. */

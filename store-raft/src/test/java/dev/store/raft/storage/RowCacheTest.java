@@ -25,6 +25,17 @@ class RowCacheTest {
     private final AtomicInteger loads = new AtomicInteger();
 
     @Test
+    void aReleasedCacheFreesItsMemoryAndLoadsAgain() {
+        assertThat(load(1)).isEqualTo("loaded 1");
+
+        cache.release();
+
+        assertThat(cache.bytes()).isLessThan(100);
+        assertThat(load(1)).isEqualTo("loaded 1");
+        assertThat(loads).hasValue(2);
+    }
+
+    @Test
     void whatWasLoadedIsNotLoadedAgain() {
         assertThat(load(1)).isEqualTo("loaded 1");
         assertThat(load(1)).isEqualTo("loaded 1");

@@ -354,6 +354,8 @@ public final class StoredKeyspace implements Keyspace {
     @Override
     public void close() {
         compactor.stop();
+        // Timers of Ratis and caches of Armeria can refer to a stopped node for minutes.
+        newest.release();
         store.close();
     }
 }

@@ -51,6 +51,11 @@ public final class NewestRecords implements RecordSource {
         }
     }
 
+    /** Frees the memory of the cache. */
+    public void release() {
+        cache.release();
+    }
+
     @Override
     public @Nullable KeyRecord get(ByteString scopedKey) {
         byte[] found = cache.get(Rows.current(scopedKey), storedRows);
