@@ -50,7 +50,7 @@
     <!-- Runtime libraries. -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- The version that grpc-netty needs, for all Netty modules. Armeria asks for an older one. -->
+    <!-- One version for all Netty modules, and no older than grpc-netty and Armeria ask for. -->
     <netty.version>4.2.22.Final</netty.version>
     <armeria.version>1.40.0</armeria.version>
     <grpc.version>1.86.0</grpc.version>
@@ -79,7 +79,6 @@
     <diff.version>4.18</diff.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jwt.version>10.11.1</jwt.version>
-    <!-- The newest version for which all needed modules were available. -->
     <prometheus.version>1.5.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -95,10 +94,8 @@
     <assertj.version>3.27.7</assertj.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- 3.9.6 did not resolve: its parent POM was missing. -->
     <zookeeper.version>3.9.5</zookeeper.version>
     <metrics.version>4.2.40</metrics.version>
-    <!-- The newest version that could be resolved. -->
     <envoy-api.version>1.0.49</envoy-api.version>
     <snappy.version>1.1.10.12</snappy.version>
 
@@ -125,7 +122,7 @@
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.pages>
     <!-- Tests are too short for the optimizing compiler (C2) to repay the CPU time that it takes from them. -->
     <!-- With no dead space in the old generation, tests can measure the heap. Test key stores need no slow password hash. -->
-    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
+    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
   </properties>
 
   <dependencyManagement>
