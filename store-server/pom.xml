@@ -17,7 +17,7 @@
   <properties>
     <!-- Classes run concurrently in one JVM; see junit-platform.properties. -->
     <test.forks>1</test.forks>
-    <test.heap>-Xms1g -Xmx2g</test.heap>
+    <test.heap>-Xms2g -Xmx2g</test.heap>
     <console.path>dev/store/server/console/web</console.path>
     <!-- The groups of the console's libraries. Their files are unpacked into this jar, so their jars stay off the class path. -->
     <console.groups>org.mvnpm,org.webjars</console.groups>

@@ -252,6 +252,8 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // gRPC keeps a connection open for a second after the server has begun to stop.
+        nodes.forEach(Node::disconnect);
         // The leader stops last, so that no election starts.
         Node leader = findLeader();
         // A thread for each node: stopping is mostly waiting, and the common pool may have only one.
@@ -383,6 +385,10 @@ public final class TestCluster implements AutoCloseable {
             if (running != null) {
                 running.close();
             }
+            disconnect();
+        }
+
+        private void disconnect() {
             ManagedChannel open = channel;
             if (open != null) {
                 open.shutdownNow();

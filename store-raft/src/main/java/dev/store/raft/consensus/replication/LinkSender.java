@@ -128,7 +128,7 @@ final class LinkSender implements Link.Listener {
                     .build();
             announcedCommit = follower.getCommitIndex();
             active = true;
-            LOG.debug("replication to {} continues over a link", follower.getId());
+            LOG.debug("replication to {} continues over a link", follower.getPeer());
             wake();
         } else if (upToDate && !dialed && now - retryAt >= 0) {
             dialed = true;

@@ -1,10 +1,10 @@
 package dev.store.server.compat.etcd;
 
-import dev.store.server.testing.SharesNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.store.server.testing.SharesNode;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -1,6 +1,5 @@
 package dev.store.server.core.peer;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -66,7 +65,6 @@ import org.slf4j.LoggerFactory;
 
 /** Tests a cluster of three members that require TLS. */
 @Timeout(60)
-@Isolated("reads the log")
 class EncryptedClusterTest {
     private static final List<String> MEMBERS = List.of("n1.member.store", "n2.member.store", "n3.member.store");
 
@@ -191,6 +189,8 @@ class EncryptedClusterTest {
                 synchronized (log) {
                     return log.list.stream()
                                     .filter(line -> line.getMessage().endsWith("over a link"))
+                                    .filter(line -> cluster.nodes().stream().anyMatch(node -> line.getFormattedMessage()
+                                            .contains(node.raftEndpoint())))
                                     .count()
                             >= 2;
                 }

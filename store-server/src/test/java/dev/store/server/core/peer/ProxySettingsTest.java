@@ -1,6 +1,5 @@
 package dev.store.server.core.peer;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.consensus.transport.PortProbe;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that members connect to each other directly, whatever proxy the JVM is configured with. */
 @Timeout(60)

@@ -1,6 +1,5 @@
 package dev.store.server.process.runtime;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -19,6 +18,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Tests log levels, the forwarding of library logs, and the detection of out-of-memory errors in log events. */

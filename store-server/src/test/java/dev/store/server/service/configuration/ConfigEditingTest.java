@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration;
 
-import dev.store.server.testing.SharesNode;
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
@@ -25,6 +24,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSummary;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ConfigValidateRequest;
+import dev.store.server.testing.SharesNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

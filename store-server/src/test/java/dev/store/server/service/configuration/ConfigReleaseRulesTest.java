@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration;
 
-import dev.store.server.testing.SharesNode;
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.content;
 import static dev.store.server.service.configuration.ConfigCalls.get;
@@ -25,6 +24,7 @@ import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
+import dev.store.server.testing.SharesNode;
 import org.junit.jupiter.api.Test;
 
 /** Tests content validation, schemas, canary releases and placeholders over gRPC. */

@@ -1,6 +1,5 @@
 package dev.store.server.service.discovery;
 
-import org.junit.jupiter.api.parallel.ResourceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that grpc-java channels on {@code store:///SERVICE} choose the same instances as Store's balancers. */
 @Timeout(60)

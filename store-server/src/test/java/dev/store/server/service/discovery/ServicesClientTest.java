@@ -1,6 +1,5 @@
 package dev.store.server.service.discovery;
 
-import org.junit.jupiter.api.parallel.ResourceLock;
 import static dev.store.server.service.discovery.DiscoveryCalls.every;
 import static dev.store.server.service.discovery.DiscoveryCalls.ids;
 import static dev.store.server.service.discovery.DiscoveryCalls.persistent;
@@ -53,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests the Java discovery client against three real nodes, some of which stop. */
 @Timeout(180)

@@ -1,6 +1,5 @@
 package dev.store.server.compat.etcd.kv;
 
-import dev.store.server.testing.SharesNode;
 import static dev.store.server.compat.etcd.EtcdStubs.bytes;
 import static dev.store.server.compat.etcd.EtcdStubs.deleteOf;
 import static dev.store.server.compat.etcd.EtcdStubs.modifiedAt;
@@ -18,6 +17,7 @@ import dev.store.server.compat.etcd.v3.Compare.CompareTarget;
 import dev.store.server.compat.etcd.v3.RequestOp;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.TxnResponse;
+import dev.store.server.testing.SharesNode;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,5 @@
 package dev.store.server.compat.etcd.watch;
 
-import dev.store.server.testing.SharesNode;
 import static dev.store.server.compat.etcd.EtcdStubs.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import dev.store.server.compat.etcd.EtcdWatchCall;
 import dev.store.server.compat.etcd.OneEtcdNode;
 import dev.store.server.compat.etcd.v3.WatchCreateRequest;
 import dev.store.server.compat.etcd.v3.WatchRequest;
+import dev.store.server.testing.SharesNode;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

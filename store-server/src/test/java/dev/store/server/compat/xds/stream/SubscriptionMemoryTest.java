@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.stream;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that a subscription uses no more memory than the estimate on which the subscription limit is based. */
 @Tag("full")

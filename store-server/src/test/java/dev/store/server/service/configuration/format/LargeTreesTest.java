@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import dev.store.server.testing.SharesNode;
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
@@ -23,6 +22,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.server.service.configuration.OneConfigNode;
 import dev.store.server.service.configuration.publish.Publication;
 import dev.store.server.service.configuration.schema.JsonSchema;
+import dev.store.server.testing.SharesNode;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 

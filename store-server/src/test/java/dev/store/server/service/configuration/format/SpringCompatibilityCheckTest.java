@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import dev.store.server.testing.SharesNode;
 import static dev.store.api.v1.ConfigType.CONFIG_TYPE_PROPERTIES;
 import static dev.store.api.v1.ConfigType.CONFIG_TYPE_YAML;
 import static dev.store.server.service.configuration.ConfigCalls.config;
@@ -19,6 +18,7 @@ import dev.store.api.v1.ConfigSetSchemaResponse;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.service.configuration.OneConfigNode;
+import dev.store.server.testing.SharesNode;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
