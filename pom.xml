@@ -525,7 +525,9 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <!-- Print only failures and totals. The tests' own output is in target/surefire-reports. -->
-            <printSummary>false</printSummary>
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <includes>
               <include>**/*Test.java</include>

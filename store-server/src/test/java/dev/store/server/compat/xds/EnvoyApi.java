@@ -1,18 +1,15 @@
 package dev.store.server.compat.xds;
 
+import com.google.common.reflect.ClassPath;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.GeneratedFile;
 import dev.store.server.compat.xds.v3.Cluster;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Gives tests the descriptors of Envoy's published API, and those of the subset that Store uses. */
 final class EnvoyApi {
@@ -56,19 +53,17 @@ final class EnvoyApi {
     /** The proto files of Store's subset that the API library also has. */
     static Collection<FileDescriptor> files() {
         Map<String, FileDescriptor> files = new TreeMap<>();
-        try (Stream<Path> classes = Files.list(
-                Path.of(Objects.requireNonNull(Cluster.class.getResource(".")).toURI()))) {
-            for (String name : classes.map(path -> String.valueOf(path.getFileName()))
-                    .filter(name -> name.endsWith(".class") && !name.contains("$"))
-                    .toList()) {
-                Class<?> type = Class.forName(Cluster.class.getPackageName() + "." + name.replace(".class", ""));
+        try {
+            for (ClassPath.ClassInfo found :
+                    ClassPath.from(Cluster.class.getClassLoader()).getTopLevelClasses(Cluster.class.getPackageName())) {
+                Class<?> type = found.load();
                 if (GeneratedFile.class.isAssignableFrom(type)) {
                     FileDescriptor file =
                             (FileDescriptor) type.getMethod("getDescriptor").invoke(null);
                     files.put(file.getName(), file);
                 }
             }
-        } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
+        } catch (IOException | ReflectiveOperationException e) {
             throw new LinkageError("cannot load the server's xDS messages", e);
         }
         files.remove(NEWER_FILE);
