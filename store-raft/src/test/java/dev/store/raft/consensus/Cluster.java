@@ -115,12 +115,22 @@ public final class Cluster implements AutoCloseable {
     }
 
     Cluster start(int size) {
-        Cluster cluster = this;
+        try {
+            form(size);
+        } catch (RuntimeException | Error e) {
+            // Members that kept running would slow down the other tests.
+            close();
+            throw e;
+        }
+        return this;
+    }
+
+    private void form(int size) {
         List<PeerAddress> members = new ArrayList<>();
         for (int i = 1; i <= size; i++) {
-            members.add(cluster.address("n" + i));
+            members.add(address("n" + i));
         }
-        members.forEach(member -> cluster.start(member, members));
+        members.forEach(member -> start(member, members));
         if (replica("n1").core().options().timings().electionMax().toSeconds() > 1) {
             electFirstLeader();
         }
@@ -128,7 +138,6 @@ public final class Cluster implements AutoCloseable {
         await("the first log entry on every member", () -> nodes.values().stream()
                 .allMatch(node ->
                         node.replica().core().raft().division().getRaftLog().getNextIndex() > 0));
-        return cluster;
     }
 
     /** With long election timeouts, a split vote would outlast the test. So one member's timer fires each second. */

@@ -67,7 +67,8 @@ class RepairTest {
 
     @Test
     void twoDamagedMembersDoNotCountOnEachOther() throws IOException {
-        try (Cluster cluster = start(3)) {
+        // The log is kept: if n3 misses an entry, neither damaged member could send it a snapshot.
+        try (Cluster cluster = start(3, 1_000)) {
             cluster.stop("n3");
             for (String name : List.of("n1", "n2")) {
                 flipTable(name);
@@ -130,7 +131,11 @@ class RepairTest {
     }
 
     private Cluster start(int size) {
-        Cluster cluster = Harm.start(directory, size, 0);
+        return start(size, 0);
+    }
+
+    private Cluster start(int size, long entriesKept) {
+        Cluster cluster = Harm.start(directory, size, entriesKept);
         Harm.fill(cluster, "a");
         for (String name : cluster.nodes.keySet()) {
             Cluster.await(
