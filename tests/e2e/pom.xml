@@ -54,6 +54,8 @@
         <configuration>
           <!-- These tests mostly wait. The test harness names its resources after its process id, so two JVMs do not collide. -->
           <forkCount>2</forkCount>
+          <!-- The long tests of the docs start first, so that both JVMs finish at about the same time. -->
+          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Locates the checkout whose built server is measured. */
-final class Checkout {
+public final class Checkout {
     private static final String SERVER = "store-dist/target/store/lib/server";
 
     private Checkout() {}
@@ -22,7 +22,7 @@ final class Checkout {
      * Returns the closest directory with a built server, searching upwards from the property {@code store.home} or the
      * working directory.
      */
-    static Path find() {
+    public static Path find() {
         Path start = Path.of(System.getProperty("store.home", "")).toAbsolutePath();
         for (Path directory = start; directory != null; directory = directory.getParent()) {
             if (Files.isDirectory(directory.resolve(SERVER))) {

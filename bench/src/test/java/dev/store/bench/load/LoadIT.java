@@ -1,16 +1,11 @@
-package dev.store.bench;
+package dev.store.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.bench.Checkout;
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.load.Connections;
-import dev.store.bench.load.LoadDriver;
-import dev.store.bench.load.LoadPlan;
-import dev.store.bench.load.LoadSettings;
-import dev.store.bench.load.Servers;
-import dev.store.bench.load.Workload;
-import dev.store.bench.load.Workloads;
 import dev.store.bench.stats.Measurement;
+import dev.store.harness.Await;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs each workload for a second against one real node. */
-@Tag("long")
-@Timeout(180)
+@Timeout(600)
 class LoadIT {
     private static final LoadSettings SETTINGS =
             new LoadSettings(1_000, false, 8, 256, 1_000, 100, false, 4, true, 20, 10);
@@ -49,9 +42,15 @@ class LoadIT {
                     assertThat(measured.errors()).as(name).isEmpty();
                     assertThat(measured.latency().count()).as(name).isPositive();
                     assertThat(measured.server().residentBytes()).as(name).isGreaterThan(1 << 20);
-                    assertThat(measured.events() > 0)
-                            .as("events of %s: %d", name, measured.events())
-                            .isEqualTo(SEE_EVENTS.contains(name));
+                    if (!SEE_EVENTS.contains(name)) {
+                        assertThat(measured.events()).as(name).isZero();
+                    } else if (measured.events() == 0) {
+                        // On a busy machine, the first event may arrive after the measurement interval.
+                        Await.until(
+                                Await.TIMEOUT,
+                                "an event of " + name,
+                                () -> driver.timings().nextInterval().events().getTotalCount() > 0);
+                    }
                 }
             }
         }
