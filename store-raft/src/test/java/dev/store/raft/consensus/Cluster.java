@@ -138,6 +138,11 @@ public final class Cluster implements AutoCloseable {
         await("the first log entry on every member", () -> nodes.values().stream()
                 .allMatch(node ->
                         node.replica().core().raft().division().getRaftLog().getNextIndex() > 0));
+        // Ratis stores the configuration when it applies that entry. Without it, a member cannot tell that it was
+        // moved.
+        await("every member to apply it", () -> nodes.values().stream()
+                .allMatch(node ->
+                        node.replica().core().raft().division().getInfo().getLastAppliedIndex() >= 0));
     }
 
     /** With long election timeouts, a split vote would outlast the test. So one member's timer fires each second. */
