@@ -113,8 +113,6 @@
     <test.tags.excluded>full,long</test.tags.excluded>
     <test.process.included>**/SmokeIT.java</test.process.included>
     <test.process.excluded>none</test.process.excluded>
-    <!-- Cluster tests mostly wait for elections and leases, so there are more test JVMs than cores. -->
-    <test.forks>3</test.forks>
     <test.heap>-Xmx1g</test.heap>
     <!-- Flags that only newer JDKs accept. A profile below sets them. -->
     <test.jvm.newer/>
@@ -534,7 +532,6 @@
             </includes>
             <groups>${test.tags}</groups>
             <excludedGroups>${test.tags.excluded}</excludedGroups>
-            <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <!-- A number that is unique among concurrent test JVMs. Each JVM derives its own port range from it. -->

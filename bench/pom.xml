@@ -14,10 +14,6 @@
   <name>bench</name>
   <description>Micro-benchmarks and the load generator</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

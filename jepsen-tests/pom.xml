@@ -14,10 +14,6 @@
   <name>jepsen-tests</name>
   <description>Jepsen-style fault-injection tests</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

@@ -20,8 +20,6 @@
     <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
     <grpc.oldest.version>1.60.0</grpc.oldest.version>
     <oldest.directory>${project.build.directory}/oldest-supported</oldest.directory>
-    <!-- Classes run concurrently in one JVM; see junit-platform.properties. -->
-    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

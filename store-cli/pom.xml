@@ -15,7 +15,6 @@
   <description>The store command line</description>
 
   <properties>
-    <test.forks>1</test.forks>
     <lean.artifacts>store-api,protobuf-java,grpc-okhttp,okio-jvm,kotlin-stdlib,picocli,gson,snakeyaml-engine,grpc-api,grpc-protobuf,grpc-protobuf-lite,proto-google-common-protos,guava</lean.artifacts>
     <certificate.artifacts>bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on</certificate.artifacts>
   </properties>

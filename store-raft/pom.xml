@@ -14,11 +14,6 @@
   <name>store-raft</name>
   <description>The replicated keyspace: state machine, storage, consensus, watch hub</description>
 
-  <properties>
-    <!-- Classes run concurrently in one JVM; see junit-platform.properties. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

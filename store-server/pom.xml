@@ -15,8 +15,6 @@
   <description>The server process: settings, services and protocol adapters</description>
 
   <properties>
-    <!-- Classes run concurrently in one JVM; see junit-platform.properties. -->
-    <test.forks>1</test.forks>
     <test.heap>-Xms2g -Xmx2g</test.heap>
     <console.path>dev/store/server/console/web</console.path>
     <!-- The groups of the console's libraries. Their files are unpacked into this jar, so their jars stay off the class path. -->

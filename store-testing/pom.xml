@@ -15,8 +15,6 @@
   <description>An embedded Store for tests, with a JUnit extension and Spring Boot test support</description>
 
   <properties>
-    <!-- Each additional test JVM would load the server again. -->
-    <test.forks>1</test.forks>
     <server.build>${project.basedir}/../store-server/target</server.build>
     <server.resources>${project.build.outputDirectory}/dev/store/testing/server</server.resources>
   </properties>

@@ -15,11 +15,6 @@
   <name>store-spring-boot-starter</name>
   <description>Spring Boot starter for Store's configuration, service discovery and locks</description>
 
-  <properties>
-    <!-- Each additional test JVM would load the server again. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -16,7 +16,6 @@
   <description>Tests with real servers, clients, proxies and Kubernetes</description>
 
   <properties>
-    <test.forks>1</test.forks>
     <!-- -Dkubernetes.test=NAME selects among the tests that need a network namespace, as -Dit.test does among the others. -->
     <kubernetes.test>dev/store/compat/kubernetes/*IT</kubernetes.test>
     <kubernetes.skip>true</kubernetes.skip>

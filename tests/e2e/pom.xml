@@ -15,10 +15,6 @@
   <name>store-e2e-tests</name>
   <description>Tests of operator procedures, packages, the manual and upgrades</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>

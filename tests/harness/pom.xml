@@ -15,10 +15,6 @@
   <name>store-test-harness</name>
   <description>Starts processes and clusters for tests and benchmarks</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>
