@@ -537,6 +537,8 @@
               <!-- A number that is unique among concurrent test JVMs. Each JVM derives its own port range from it. -->
               <!-- Without the sign, Maven would evaluate the placeholder to an empty string before Surefire sees it. -->
               <test.fork>+${surefire.forkNumber}</test.fork>
+              <!-- All members in a JVM share these threads. With one per core, they delay each other's heartbeats. -->
+              <org.apache.ratis.thirdparty.io.netty.eventLoopThreads>16</org.apache.ratis.thirdparty.io.netty.eventLoopThreads>
             </systemPropertyVariables>
           </configuration>
         </plugin>

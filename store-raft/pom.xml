@@ -68,16 +68,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- All members in the JVM share these threads. With one per core, they delay each other's heartbeats. -->
-            <org.apache.ratis.thirdparty.io.netty.eventLoopThreads>16</org.apache.ratis.thirdparty.io.netty.eventLoopThreads>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>

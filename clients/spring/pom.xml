@@ -15,6 +15,11 @@
   <name>store-spring-boot-starter</name>
   <description>Spring Boot starter for Store's configuration, service discovery and locks</description>
 
+  <properties>
+    <!-- This module is built last, when the second core is idle. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

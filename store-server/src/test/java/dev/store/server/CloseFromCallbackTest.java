@@ -26,7 +26,7 @@ class CloseFromCallbackTest extends OneNode {
         OBSERVATION((client, close) -> client.locks().observe("l", holder -> close.run())),
         LEADERSHIP((client, close) -> client.locks().lead("e", Bytes.EMPTY, lock -> close.run())),
         LOST_LEASE((client, close) -> {
-            var lease = client.leases().open(Duration.ofSeconds(30)).join();
+            var lease = client.leases().open(Duration.ofSeconds(15)).join();
             var unused = lease.lost().thenRun(close);
             client.leases().revoke(lease.id()).join();
         });

@@ -2,77 +2,16 @@ package dev.store.server.core.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
-import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.grpc.GrpcPort;
-import dev.store.server.core.transport.HandoverPort;
-import dev.store.server.settings.ClientSettings;
-import dev.store.server.settings.Endpoint;
-import dev.store.server.testing.EventLoops;
-import dev.store.server.testing.TestCluster;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the routing, limits and connection hand-over of the HTTP server. */
-@Timeout(60)
-@Isolated("fills a memory budget of the process")
-class HttpPortTest {
-    private static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
-
-    private final HttpClient client = HttpClient.newHttpClient();
-    private final EventLoops loops = new EventLoops();
-    private HttpPort routes;
-    private LazyHttpServer server;
-    private HandoverPort port;
-
-    @BeforeEach
-    void start() throws IOException {
-        ClientSettings settings = new ClientSettings(
-                ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        routes = new HttpPort(new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open()), () -> false)
-                .add((routes, store) -> routes.add(
-                                "/ping",
-                                (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))
-                        .add(
-                                "/length",
-                                (context, request) -> HttpResponse.of(request.aggregate()
-                                        .thenApply(whole ->
-                                                HttpResponse.of(whole.content().length() + " bytes"))))
-                        .add("/who", (context, request) -> HttpResponse.of(store.clientAddress(context) + ";")));
-        server = new LazyHttpServer(routes);
-        port = HandoverPort.open(ANY, null, server.handover(), loops.group());
-    }
-
-    @AfterEach
-    void stop() {
-        port.close();
-        server.close();
-        loops.close();
-    }
-
-    private java.net.http.HttpResponse<String> get(String path, String... headers) throws Exception {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + path));
-        return client.send((headers.length == 0 ? request : request.headers(headers)).build(), BodyHandlers.ofString());
-    }
-
+class HttpPortTest extends HttpPortFixture {
     @Test
     void anAdapterGetsTheCommonHeaders() throws Exception {
         var response = get("/ping");
@@ -104,17 +43,6 @@ class HttpPortTest {
 
         assertThat(response.statusCode()).isEqualTo(403);
         assertThat(response.body()).contains("https://shop.example").doesNotContain("pong");
-    }
-
-    /** Sends the whole request before it reads, as most clients do. */
-    private String post(String path, String length, byte[] body) throws Exception {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
-            OutputStream out = socket.getOutputStream();
-            out.write(("POST " + path + " HTTP/1.1\r\nHost: store\r\n" + length + "\r\nConnection: close\r\n\r\n")
-                    .getBytes(StandardCharsets.US_ASCII));
-            out.write(body);
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 
     @Test
@@ -149,34 +77,6 @@ class HttpPortTest {
         server.close();
 
         assertThat(post("/ping", "Content-Length: 0", new byte[0])).isEmpty();
-    }
-
-    @Test
-    void bodiesThatArriveSlowlyAreBoundedTogether() throws Exception {
-        byte[] body = new byte[1 << 20];
-        String length = "Content-Length: " + body.length;
-        List<Socket> slow = new ArrayList<>();
-        try {
-            for (long held = body.length; held <= RequestMemory.MAX_BYTES; held += body.length) {
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port());
-                slow.add(socket);
-                socket.getOutputStream()
-                        .write("POST /length HTTP/1.1\r\nHost: store\r\nContent-Length: 4000000\r\n\r\n"
-                                .getBytes(StandardCharsets.US_ASCII));
-                socket.getOutputStream().write(body);
-            }
-            TestCluster.await("all of it", () -> RequestMemory.heldBytes() >= (long) slow.size() * body.length);
-
-            assertThat(post("/length", length, body)).startsWith("HTTP/1.1 429").contains("requests in flight");
-            assertThat(post("/length", "Content-Length: 2", new byte[2])).endsWith("2 bytes");
-        } finally {
-            for (Socket socket : slow) {
-                socket.close();
-            }
-        }
-
-        TestCluster.await("the memory", () -> RequestMemory.heldBytes() < body.length);
-        assertThat(post("/length", length, body)).endsWith(body.length + " bytes");
     }
 
     @Test

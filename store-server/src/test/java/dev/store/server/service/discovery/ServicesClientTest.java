@@ -48,6 +48,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -57,6 +58,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Tests the Java discovery client against three real nodes, some of which stop. */
 @Timeout(180)
 @ResourceLock("store name resolver")
+@Order(1) // Its long waits would otherwise come last.
 class ServicesClientTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);

@@ -30,12 +30,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the Java lock client against three real nodes. */
 @Timeout(120)
+@Order(1) // Its long waits would otherwise come last.
 class LockClientTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
