@@ -19,6 +19,8 @@
          current ones, which an application gets unless it pins others. -->
     <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
     <grpc.oldest.version>1.60.0</grpc.oldest.version>
+    <!-- Applications that pin Netty 4.1.118 cannot load grpc-netty 1.86. Store's own programs use the parent's version. -->
+    <grpc.version>1.85.1</grpc.version>
     <oldest.directory>${project.build.directory}/oldest-supported</oldest.directory>
   </properties>
 

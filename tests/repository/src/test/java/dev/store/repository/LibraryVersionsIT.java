@@ -46,8 +46,8 @@ class LibraryVersionsIT {
         "oldest, protobuf-java-3.25.0, grpc-netty-1.60.0, netty-handler-4.1.",
         "protobuf-3-newest-grpc, protobuf-java-3.25.9, grpc-netty-1.86.0, netty-handler-4.2.",
         "oldest-protobuf-4, protobuf-java-4.27.4, grpc-netty-shaded-1.68.1, guava-33.3.1-jre",
-        "netty-4.1, protobuf-java-4.35.1, grpc-netty-1.86.0, netty-handler-4.1.118",
-        "unpinned, protobuf-java-4.37.1, grpc-netty-1.86.0, netty-handler-4.2."
+        "netty-4.1, protobuf-java-4.35.1, grpc-netty-1.85.1, netty-handler-4.1.118",
+        "unpinned, protobuf-java-4.37.1, grpc-netty-1.85.1, netty-handler-4.2."
     })
     void theClientWorksWithoutWarnings(
             String module, String protobuf, String grpc, String other, TestNamespace namespace) throws Exception {
