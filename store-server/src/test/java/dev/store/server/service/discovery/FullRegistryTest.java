@@ -9,10 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests a member whose registry memory budget is exhausted. */
 @Timeout(300)
 @Tag("full")
+@Isolated("its child process takes ports from the range of this JVM")
 class FullRegistryTest {
     @TempDir
     Path directory;
