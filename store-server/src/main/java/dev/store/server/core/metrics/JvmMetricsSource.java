@@ -10,8 +10,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /** Exports process and JVM metrics, under the names that standard Java dashboards use. */
 final class JvmMetricsSource implements MetricsSource {
-    /** This metric is exported with the etcd-compatible metrics instead. */
-    private static final String EXPORTED_FOR_ETCD = "process_resident_memory_bytes";
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
@@ -26,6 +24,6 @@ final class JvmMetricsSource implements MetricsSource {
 
     @Override
     public void measure(MetricsCollector metrics) {
-        metrics.add(registry.scrape(name -> !name.equals(EXPORTED_FOR_ETCD)));
+        metrics.add(registry.scrape());
     }
 }

@@ -59,7 +59,9 @@ class AdapterSwitchesIT {
             aRolloutDoesNotWaitForTheMember();
             aFailedCheckStillInvalidatesItsSession();
             store(without, "status");
-            assertThat(request(without, "GET", "/metrics", "")).startsWith("200");
+            assertThat(request(without, "GET", "/metrics", ""))
+                    .startsWith("200")
+                    .contains("process_resident_memory_bytes");
             new DatagramSocket(without + 3, InetAddress.getLoopbackAddress()).close();
             assertThat(Files.readAllLines(classes))
                     .anyMatch(line -> line.contains("DisabledAdapter"))

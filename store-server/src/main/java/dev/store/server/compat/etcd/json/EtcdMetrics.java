@@ -1,19 +1,12 @@
 package dev.store.server.compat.etcd.json;
 
 import dev.store.server.compat.etcd.v3.StatusResponse;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Writes the metrics that etcd's dashboards and alerts use, under etcd's names and in Prometheus' text format. Only
  * metrics that mean the same in Store are included.
  */
 public final class EtcdMetrics {
-    private static final Path LINUX_MEMORY = Path.of("/proc/self/status");
-
     private final StringBuilder text = new StringBuilder();
 
     private EtcdMetrics() {}
@@ -45,21 +38,7 @@ public final class EtcdMetrics {
                 "etcd_debugging_mvcc_current_revision",
                 "Newest revision.",
                 status.getHeader().getRevision());
-        residentBytes()
-                .ifPresent(bytes ->
-                        metrics.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", bytes));
         return metrics.text.toString();
-    }
-
-    /** The resident set size; available on Linux only. */
-    private static Optional<Long> residentBytes() {
-        try (Stream<String> lines = Files.lines(LINUX_MEMORY)) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                    .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                    .findFirst();
-        } catch (IOException | RuntimeException e) {
-            return Optional.empty();
-        }
     }
 
     private void gauge(String name, String help, long value) {
