@@ -71,6 +71,17 @@ class CheckoutBuildTest {
     }
 
     @Test
+    void helpDoesNotRebuild() throws Exception {
+        assertThat(shell("mvn package; " + EDIT + "; bin/store cluster restart --help; bin/build --help"))
+                .contains("outdated", "runs old", "usage");
+    }
+
+    @Test
+    void theLauncherCanBeStartedWithSh() throws Exception {
+        assertThat(shell("mvn package; sh bin/store get k")).isEqualTo("runs old\n");
+    }
+
+    @Test
     void theFirstClusterStartsWithoutTraining() throws Exception {
         assertThat(shell("bin/store cluster start; cat calls"))
                 .contains("runs old")
