@@ -142,7 +142,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- Writes the commit to version.properties. It is empty without git or .git; -Dstore.commit=ID overrides it. -->
+          <!-- Writes the commit to version.properties. It comes from git or from `git archive`; -Dstore.commit=ID overrides it. -->
           <execution>
             <id>commit</id>
             <phase>process-resources</phase>
@@ -154,7 +154,7 @@
                 <!-- The explicit directory keeps git from reporting a repository that merely contains these sources. -->
                 <exec executable="sh" dir="${project.basedir}/.." outputproperty="store.commit" failifexecutionfails="false">
                   <arg value="-c"/>
-                  <arg value="git --git-dir=.git rev-parse --short=12 HEAD 2>/dev/null || true"/>
+                  <arg value="git --git-dir=.git rev-parse --short=12 HEAD 2>/dev/null || grep -soE '^[0-9a-f]{12}' .mvn/archive-commit || true"/>
                 </exec>
                 <replaceregexp file="${project.build.outputDirectory}/dev/store/cli/version.properties" match="commit=.*" replace="commit=${store.commit}"/>
               </target>
