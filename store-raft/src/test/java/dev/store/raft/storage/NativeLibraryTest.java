@@ -25,6 +25,7 @@ class NativeLibraryTest {
     void theLibraryIsLoadedFromItsDirectory() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Loading.class.getName(),
