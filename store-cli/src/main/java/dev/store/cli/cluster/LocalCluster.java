@@ -74,10 +74,11 @@ final class LocalCluster {
             if (ClusterLayout.read(layout.directory()).isEmpty()) {
                 layout.write();
             }
+            List<NodeProcess> started = new ArrayList<>();
             for (LocalNode node : absent) {
-                start(node, progress);
+                started.add(start(node, progress));
             }
-            awaitLeader(absent, timeoutMillis, progress);
+            awaitLeader(started, timeoutMillis, progress);
             if (layout.secure()) {
                 progress.status("enabling access control");
                 new LocalSecurity(layout.directory()).enforce(layout);
@@ -87,23 +88,25 @@ final class LocalCluster {
         }
     }
 
-    private void start(LocalNode node, Progress progress) throws IOException {
-        ProcessHandle started = process(node).start();
-        progress.line(node.name() + "   " + node.endpoint() + "   pid " + started.pid());
+    private NodeProcess start(LocalNode node, Progress progress) throws IOException {
+        NodeProcess process = process(node);
+        long pid = process.start().pid();
+        progress.line(node.name() + "   " + node.endpoint() + "   pid " + pid);
+        return process;
     }
 
-    private void awaitLeader(List<LocalNode> started, long timeoutMillis, Progress progress) {
+    private void awaitLeader(List<NodeProcess> started, long timeoutMillis, Progress progress) {
         long begin = System.nanoTime();
         Credentials credentials = layout.credentials();
         while (true) {
             List<NodeState> states = new ArrayList<>();
             boolean allHaveLeader = true;
-            for (LocalNode node : started) {
-                NodeState state = NodeState.of(node, credentials);
+            for (NodeProcess process : started) {
+                NodeState state = NodeState.of(process.node(), credentials);
                 states.add(state);
                 allHaveLeader &= state.hasLeader();
                 if (state.pid() == 0) {
-                    throw exitedDuringStartup(node);
+                    throw exitedDuringStartup(process);
                 }
             }
             long millis = (System.nanoTime() - begin) / 1_000_000;
@@ -128,11 +131,11 @@ final class LocalCluster {
         }
     }
 
-    private LocalFailure exitedDuringStartup(LocalNode node) {
+    private static LocalFailure exitedDuringStartup(NodeProcess process) {
+        LocalNode node = process.node();
         return new LocalFailure(
                 "NODE_ENDED",
-                node.name() + " exited during startup. Last lines of its log " + node.log() + ":"
-                        + process(node).logTail(),
+                node.name() + " exited during startup. Last lines of its log " + node.log() + ":" + process.logTail(),
                 "The other nodes are still running; `store cluster stop` stops them.",
                 ExitCode.FAILED);
     }
@@ -163,15 +166,16 @@ final class LocalCluster {
     /** Stops a node if it is running, and starts it again. */
     void restart(int number, long timeoutMillis, Progress progress) throws IOException {
         LocalNode node = layout.node(number);
+        NodeProcess started;
         try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
             progress.status("stopping " + node.name());
             if (process(node).stop(STOP_MILLIS)) {
                 progress.line(node.name() + " stopped");
             }
-            start(node, progress);
+            started = start(node, progress);
         }
         // Wait without the lock: electing a leader may require another command to start a second node.
-        awaitLeader(List.of(node), timeoutMillis, progress);
+        awaitLeader(List.of(started), timeoutMillis, progress);
     }
 
     /** Kills a node with SIGKILL. Returns false if it was not running. */

@@ -4,6 +4,7 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,9 @@ final class NodeProcess {
     private final LocalNode node;
     private final List<String> launcher;
 
+    /** The size of the log before {@link #start}. Earlier lines belong to earlier runs of the node. */
+    private long logOffset;
+
     /**
      * Creates a handle for a node.
      *
@@ -31,6 +35,10 @@ final class NodeProcess {
     NodeProcess(LocalNode node, List<String> launcher) {
         this.node = node;
         this.launcher = List.copyOf(launcher);
+    }
+
+    LocalNode node() {
+        return node;
     }
 
     /** Returns the node's process, or empty if it is not running. */
@@ -51,16 +59,19 @@ final class NodeProcess {
         builder.redirectInput(new File("/dev/null"));
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(node.log().toFile()));
-        // The node must not read this command's variables as settings that override its file.
-        builder.environment()
-                .keySet()
-                .removeIf(variable -> variable.startsWith("STORE_")
-                        && !variable.equals("STORE_SERVER_JVM_OPTS")
-                        && !variable.equals("STORE_TRAINING")
-                        && !variable.equals("STORE_JIT"));
+        builder.environment().keySet().removeIf(variable -> !isInherited(variable));
+        logOffset = node.log().toFile().length();
         ProcessHandle process = builder.start().toHandle();
         PidFile.write(node, process);
         return process;
+    }
+
+    /** A node must not read this command's variables as settings that override its own name, ports or directory. */
+    static boolean isInherited(String variable) {
+        return !variable.startsWith("STORE_")
+                || variable.startsWith("STORE_ADAPTER")
+                || List.of("STORE_SERVER_JVM_OPTS", "STORE_TRAINING", "STORE_JIT")
+                        .contains(variable);
     }
 
     /** Returns the prefix that starts a new session, so that Ctrl-C or closing the terminal does not stop the node. */
@@ -112,12 +123,11 @@ final class NodeProcess {
         return true;
     }
 
-    /** Returns the last lines of the node's log, for the message that reports its exit. */
+    /** Returns the last lines that the node has logged since its start, for the message that reports its exit. */
     String logTail() {
-        try {
-            byte[] bytes = Files.readAllBytes(node.log());
-            int from = Math.max(0, bytes.length - TAIL_BYTES);
-            List<String> lines = new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8)
+        try (InputStream log = Files.newInputStream(node.log())) {
+            log.skipNBytes(Math.max(logOffset, Files.size(node.log()) - TAIL_BYTES));
+            List<String> lines = new String(log.readNBytes(TAIL_BYTES), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
             StringBuilder tail = new StringBuilder();

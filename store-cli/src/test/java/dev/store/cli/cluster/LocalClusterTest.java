@@ -243,6 +243,24 @@ class LocalClusterTest {
     }
 
     @Test
+    void theLogTailLeavesOutEarlierRuns() throws IOException {
+        ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
+        layout.write();
+        Files.writeString(layout.node(1).log(), "an earlier run\n");
+
+        CommandRun run = cluster(script("echo a wrong setting; exit 2"), "restart", "1");
+
+        assertThat(run.err()).contains("    a wrong setting").doesNotContain("an earlier run");
+    }
+
+    @Test
+    void nodesInheritTheAdapterSwitchesButNoOtherSettings() {
+        assertThat(List.of("PATH", "STORE_JIT", "STORE_ADAPTERS_ETCD")).allMatch(NodeProcess::isInherited);
+        assertThat(List.of("STORE_NODE_NAME", "STORE_CLIENT_LISTEN", "STORE_TOKEN"))
+                .noneMatch(NodeProcess::isInherited);
+    }
+
+    @Test
     void aClusterThatRunsIsNotStartedTwice() throws IOException {
         Path launcher = script("exec tail -f -- /dev/null \"$@\"");
         ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
