@@ -77,7 +77,8 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
             String name = names.get(variable);
             if (name != null) {
                 given.put(name, new RawValue(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
-            } else if (prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text)) {
+            } else if ((prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text))
+                    || names.containsKey(variable.replace("STORE_ADAPTER_", "STORE_ADAPTERS_"))) {
                 errors.add(variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));
             }
         });

@@ -247,6 +247,17 @@ public class SettingsLoaderTest {
     }
 
     @Test
+    void aMisspelledSwitchIsRefusedWithItsRealName() throws IOException {
+        Map<String, String> environment = Map.of("STORE_ADAPTER_ETCD", "false", "STORE_DNS_ENABLED", "false");
+        Path file = file("consul:\n  enabled: false\n");
+
+        assertThat(problems(new SettingsSources(file, environment, Map.of("adapters.console", "false"))))
+                .map(problem -> problem.replaceFirst(".*did you mean ", ""))
+                .containsExactly(
+                        "adapters.consul?", "STORE_ADAPTERS_ETCD?", "STORE_ADAPTERS_DNS?", "--console.enabled?");
+    }
+
+    @Test
     void aFileInAnotherEncodingIsRefusedWithItsLine() throws IOException {
         Path file = Files.write(
                 directory.resolve("store.yaml"), "node:\n  data: /srv/zoë\n".getBytes(StandardCharsets.ISO_8859_1));

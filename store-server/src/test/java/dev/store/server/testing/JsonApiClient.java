@@ -28,10 +28,14 @@ public final class JsonApiClient {
 
     /** Calls a method. Single quotes in the body stand for double quotes. */
     public Response post(String method, String body, String... headers) throws IOException, InterruptedException {
+        return post(method, body.replace('\'', '"').getBytes(StandardCharsets.UTF_8), headers);
+    }
+
+    public Response post(String method, byte[] body, String... headers) throws IOException, InterruptedException {
         return send(
                 HttpRequest.newBuilder()
                         .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))),
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(body)),
                 method,
                 headers);
     }

@@ -88,9 +88,20 @@ public final class JsonApi implements HttpService {
                     "Content-Type: " + request.headers().get(HttpHeaderNames.CONTENT_TYPE, "not set")
                             + " (expected: application/json; with curl, use --json)"));
         }
+        if (isGzip(request.content().array())) {
+            return CompletableFuture.completedFuture(ApiErrors.response(
+                    HttpStatus.BAD_REQUEST,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the body is compressed with gzip (expected: uncompressed JSON)"));
+        }
         Executor parser = ProtoJson.executorFor(context, request.content().length());
         return CompletableFuture.supplyAsync(() -> message(context, method, request), parser)
                 .thenComposeAsync(message -> call(context, method, message), context.eventLoop());
+    }
+
+    /** Looks for the magic number of RFC 1952. */
+    private static boolean isGzip(byte[] body) {
+        return body.length > 1 && body[0] == 0x1f && body[1] == (byte) 0x8b;
     }
 
     /** A page of another site can send other content types without a CORS preflight, but not this one. */

@@ -4,9 +4,12 @@ import dev.store.api.internal.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Suggests the closest known name for a misspelled one. */
 public final class Suggestion {
+    private static final Pattern SWITCH = Pattern.compile("adapters[._]|[._]enabled$");
+
     private Suggestion() {}
 
     /** Returns a "did you mean" clause with the closest candidate, or an empty string if none is close. */
@@ -21,8 +24,16 @@ public final class Suggestion {
 
     private static int score(String wanted, String candidate) {
         String plain = candidate.toLowerCase(Locale.ROOT);
+        if (switchedPart(wanted).equals(switchedPart(plain))) {
+            return 0;
+        }
         String lastPart = plain.substring(plain.lastIndexOf('.') + 1);
         // A missing section, as in "names" for "node.name", counts as one edit.
         return Math.min(EditDistance.between(wanted, plain), 1 + EditDistance.between(wanted, lastPart));
+    }
+
+    /** Switches have two spellings, as in "adapters.etcd" and "console.enabled". Returns "etcd" or "console". */
+    private static String switchedPart(String name) {
+        return SWITCH.matcher(name).replaceAll("");
     }
 }

@@ -10,8 +10,10 @@ import dev.store.server.testing.JsonApiClient;
 import dev.store.server.testing.JsonApiClient.Event;
 import dev.store.server.testing.JsonApiClient.Response;
 import dev.store.server.testing.OneNode;
+import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.util.Base64;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +102,11 @@ class JsonApiTest extends OneNode {
         assertThat(api.post("kv/gte", "").error()).startsWith("404 ").contains("kv/get");
         assertThat(api.post("kv/get", "{}", "Content-Type", "text/plain").error())
                 .startsWith("415 ");
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        new GZIPOutputStream(compressed).close();
+        assertThat(api.post("kv/get", compressed.toByteArray(), "Content-Encoding", "gzip")
+                        .error())
+                .startsWith("400 INVALID_ARGUMENT the body is compressed");
         assertThat(api.post("kv/get?key=a", "").error()).startsWith("400 INVALID_ARGUMENT query parameter key");
         assertThat(api.post("kv/get?timeout_ms=5s", "").error()).startsWith("400 INVALID_ARGUMENT timeout_ms");
         assertThat(api.post("watch/watch", "").error()).startsWith("400 INVALID_ARGUMENT create");
