@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.harness.StoreCommand.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,5 +152,21 @@ class CheckoutBuildTest {
                 """)).isEmpty();
         assertThat(shell("touch -t 200101010000 bench/target/dist/lib/*; bin/build --check bench"))
                 .contains("outdated");
+    }
+
+    @Test
+    void aToolNeedsACurrentInstallationButNoRebuildOfItsOwn() throws Exception {
+        shell("""
+                mkdir -p bench/target/dist/lib store-dist/target/store/lib store-server/src/main
+                touch bench/target/dist/lib/bench-1.jar store-dist/target/store/lib/build-id
+                """);
+
+        for (String source : List.of("store-server/src/main/A", "bin/store")) {
+            String edit =
+                    "until [ %1$s -nt store-dist/target/store/lib/build-id ]; do echo >>%1$s; done".formatted(source);
+            assertThat(shell(edit + "; bin/build --check bench")).contains("outdated");
+            assertThat(shell("touch store-dist/target/store/lib/build-id; bin/build --check bench"))
+                    .isEmpty();
+        }
     }
 }
