@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Runs short system commands to completion. */
@@ -23,21 +26,30 @@ public final class Shell {
 
     /** Runs a command and returns its output. Throws {@link HarnessException} if it fails. */
     public static String run(List<String> command) {
+        return run(command, LIMIT_SECONDS);
+    }
+
+    static String run(List<String> command, long limitSeconds) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+            // Reading in this thread would wait for a hung command without a timeout.
+            FutureTask<byte[]> bytes = new FutureTask<>(process.getInputStream()::readAllBytes);
+            Thread reader = new Thread(bytes, "shell-output");
+            reader.setDaemon(true);
+            reader.start();
+            if (!process.waitFor(limitSeconds, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new HarnessException(String.join(" ", command) + " did not exit within " + LIMIT_SECONDS + " s");
+                throw new HarnessException(String.join(" ", command) + " did not exit within " + limitSeconds + " s");
             }
+            String output = new String(bytes.get(limitSeconds, TimeUnit.SECONDS), StandardCharsets.UTF_8);
             if (process.exitValue() != 0) {
                 throw new HarnessException(
                         String.join(" ", command) + " exited with code " + process.exitValue() + ": " + output.strip());
             }
             return output;
-        } catch (IOException e) {
+        } catch (IOException | ExecutionException | TimeoutException e) {
             throw new HarnessException("cannot run " + String.join(" ", command), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
