@@ -34,6 +34,9 @@ final class MatrixCommand implements Callable<Integer> {
     @Mixin
     private RunOptions options = new RunOptions();
 
+    @Mixin
+    private NoSkipOption noSkip = new NoSkipOption();
+
     @Option(
             names = "--tier",
             description = "quick, operations, full or release. Default: quick.",
@@ -77,6 +80,7 @@ final class MatrixCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        noSkip.check();
         if (renew && resume == null) {
             throw new IllegalArgumentException("--renew (expected: only with --resume DIR)");
         }

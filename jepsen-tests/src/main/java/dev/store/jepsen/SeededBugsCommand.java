@@ -22,6 +22,9 @@ final class SeededBugsCommand implements Callable<Integer> {
     @Mixin
     private RunOptions options = new RunOptions();
 
+    @Mixin
+    private NoSkipOption noSkip = new NoSkipOption();
+
     @Option(
             names = "--only",
             paramLabel = "REGEX",
@@ -45,6 +48,7 @@ final class SeededBugsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        noSkip.check();
         new Runner(System.out, options.namespaces(), SeededDefects.NONE).prepare();
         List<SeededBugRunner.Detection> catches = new SeededBugRunner(
                         System.out, options.namespaces(), seconds, attempts)
