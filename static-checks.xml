@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Checks the formatting and style of all modules. As a module without dependencies, it runs on the second core while store-api
+  Checks the formatting and style of all Java files. As a module without dependencies, it runs on the second core while store-api
   compiles. It is in the root directory because Spotless reads only files below its module.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
@@ -30,11 +30,12 @@
         <configuration>
           <java>
             <includes>
-              <include>*/src/*/java/**/*.java</include>
-              <include>tests/*/src/*/java/**/*.java</include>
-              <include>clients/spring/src/*/java/**/*.java</include>
-              <include>tests/support/java/**/*.java</include>
+              <include>**/*.java</include>
             </includes>
+            <excludes>
+              <exclude>**/target/**</exclude>
+              <exclude>**/node_modules/**</exclude>
+            </excludes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>
@@ -69,7 +70,8 @@
           <sourceDirectories>
             <sourceDirectory>${root}</sourceDirectory>
           </sourceDirectories>
-          <includes>*/src/*/java/**/*.java,tests/*/src/*/java/**/*.java,clients/spring/src/*/java/**/*.java,tests/support/java/**/*.java</includes>
+          <includes>**/*.java</includes>
+          <excludes>**/target/**,**/node_modules/**</excludes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
           <consoleOutput>true</consoleOutput>

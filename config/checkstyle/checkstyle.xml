@@ -30,6 +30,11 @@
     <property name="id" value="packageInfo"/>
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
   </module>
+  <!-- Build scripts and test programs outside the modules do not belong to Store's packages. -->
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="JavadocPackage|PackageName|ImportControl"/>
+    <property name="files" value="/(store-dist/src/build|tests/compat/(clients|peers)|src/test/projects)/"/>
+  </module>
   <!-- A settings record that gains a component keeps its released constructor, however long that is. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="ParameterNumber"/>

@@ -11,7 +11,9 @@ class Lookup {
         Hashtable<String, String> settings = new Hashtable<>();
         settings.put("java.naming.factory.initial", "com.sun.jndi.dns.DnsContextFactory");
         settings.put("java.naming.provider.url", urls.toString().strip());
-        var found = new InitialDirContext(settings).getAttributes(args[0], new String[] {args[1]}).get(args[1]);
+        var found = new InitialDirContext(settings)
+                .getAttributes(args[0], new String[] {args[1]})
+                .get(args[1]);
         for (int i = 0; i < found.size(); i++) {
             System.out.println(found.get(i));
         }

@@ -36,10 +36,12 @@ public class Client {
 
     @Scheduled(fixedDelay = 200)
     public void look() {
-        List<String> now = services.getInstances(Objects.requireNonNull(environment.getProperty("spring.application.name")))
-                .stream()
-                .map(instance -> "port " + instance.getPort())
-                .toList();
+        List<String> now =
+                services
+                        .getInstances(Objects.requireNonNull(environment.getProperty("spring.application.name")))
+                        .stream()
+                        .map(instance -> "port " + instance.getPort())
+                        .toList();
         if (!now.equals(found)) {
             found = now;
             System.out.println("found " + now);

@@ -58,8 +58,7 @@ public final class Client {
                 (name, value) -> headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
         try {
             return new String(ClientCalls.blockingUnaryCall(
-                    io.grpc.ClientInterceptors.intercept(
-                            channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
+                    io.grpc.ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
                     method,
                     CallOptions.DEFAULT.withDeadlineAfter((long) (order.timeout * 1000), TimeUnit.MILLISECONDS),
                     new byte[0]));

@@ -2,7 +2,7 @@
 <!-- The dependencies of the xDS test client. This project is not part of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.store.integrations</groupId>
+  <groupId>dev.store.compat</groupId>
   <artifactId>xds-client</artifactId>
   <version>1</version>
   <properties>

@@ -86,7 +86,8 @@ public final class App {
                 .build();
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            Path until = Path.of(new Gson().fromJson(line, Map.class).get("until").toString());
+            Path until =
+                    Path.of(new Gson().fromJson(line, Map.class).get("until").toString());
             Map<String, Integer> answers = new TreeMap<>();
             do {
                 answers.merge(call(channel), 1, Integer::sum);

@@ -30,8 +30,9 @@ public class Application {
     }
 
     private static Map<String, String> start(String[] arguments) {
-        try (ConfigurableApplicationContext context =
-                new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(arguments)) {
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .run(arguments)) {
             return properties(context.getEnvironment());
         } catch (RuntimeException e) {
             return Map.of("(started)", "false");

@@ -46,8 +46,11 @@ public final class ClientTour {
     public static void main(String[] args) throws Exception {
         // gRPC warns about the missing service, and Netty about some hosts. Any other warning fails the test.
         NOISY.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (StoreClient store =
-                StoreClient.builder().endpoints(args[0]).namespace(args[1]).timeout(TIMEOUT).build()) {
+        try (StoreClient store = StoreClient.builder()
+                .endpoints(args[0])
+                .namespace(args[1])
+                .timeout(TIMEOUT)
+                .build()) {
             keys(store);
             lock(store);
             configuration(store);
@@ -81,9 +84,13 @@ public final class ClientTour {
     }
 
     private static void configuration(StoreClient store) throws Exception {
-        store.config().publish(Draft.of("shop/limits.yaml", "max: 250").as(ConfigFormat.YAML)).join();
-        try (LiveConfig config = store.config().follow().entry("shop/limits.yaml").open(TIMEOUT)) {
-            System.out.println("configuration: " + config.values("shop/limits.yaml").integer("max", 0));
+        store.config()
+                .publish(Draft.of("shop/limits.yaml", "max: 250").as(ConfigFormat.YAML))
+                .join();
+        try (LiveConfig config =
+                store.config().follow().entry("shop/limits.yaml").open(TIMEOUT)) {
+            System.out.println(
+                    "configuration: " + config.values("shop/limits.yaml").integer("max", 0));
         }
     }
 
@@ -108,18 +115,25 @@ public final class ClientTour {
             }
 
             // A route to a subset without instances shows that the channel applies the traffic policy.
-            String policy = "{service: keys, subsets: {new: {version: 2}}, routes: [{name: all, target: {subset: new}}]}";
-            store.config().publish(Draft.of("store.traffic/keys", policy).as(ConfigFormat.YAML)).join();
+            String policy =
+                    "{service: keys, subsets: {new: {version: 2}}, routes: [{name: all, target: {subset: new}}]}";
+            store.config()
+                    .publish(Draft.of("store.traffic/keys", policy).as(ConfigFormat.YAML))
+                    .join();
             System.out.println("routed: " + call("keys", namespace, result -> !result.equals("goodbye")));
         }
     }
 
     /** Reads the greeting through a new channel, and repeats the call until the result is final. */
     private static String call(String target, String namespace, Predicate<String> isFinal) {
-        ManagedChannel channel = Grpc.newChannelBuilder("store:///" + target, InsecureChannelCredentials.create()).build();
-        KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        GetRequest request =
-                GetRequest.newBuilder().setNamespace(namespace).setKey(ByteString.copyFromUtf8("greeting")).build();
+        ManagedChannel channel = Grpc.newChannelBuilder("store:///" + target, InsecureChannelCredentials.create())
+                .build();
+        KVGrpc.KVBlockingStub stub =
+                KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        GetRequest request = GetRequest.newBuilder()
+                .setNamespace(namespace)
+                .setKey(ByteString.copyFromUtf8("greeting"))
+                .build();
         try {
             String result;
             do {
