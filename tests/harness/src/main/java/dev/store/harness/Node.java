@@ -263,17 +263,13 @@ public final class Node implements AutoCloseable {
         }
         hidden = hide;
         process = ChildProcesses.start(command, directory, log().toFile(), environment);
-        client = connect();
+        replaceClient(connect());
         paused = false;
     }
 
     /** Opens a new client of this node, with TLS if the node uses it. */
     public NodeClient connect() {
-        NodeClient opened = new NodeClient(clientEndpoint(), TlsConfig.of(this));
-        if (hidden) {
-            opened.close();
-        }
-        return opened;
+        return hidden ? NodeClient.refused(clientEndpoint()) : new NodeClient(clientEndpoint(), TlsConfig.of(this));
     }
 
     /** Whether the process is alive, even if paused. */
@@ -329,10 +325,16 @@ public final class Node implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new HarnessException("interrupted while waiting for the exit of " + name, e);
         }
-        if (client != null) {
-            client.close();
-        }
+        replaceClient(NodeClient.refused(clientEndpoint()));
         return ending.exitValue();
+    }
+
+    private synchronized void replaceClient(NodeClient next) {
+        NodeClient previous = client;
+        client = next;
+        if (previous != null) {
+            previous.close();
+        }
     }
 
     /**

@@ -26,6 +26,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -33,6 +34,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -79,9 +82,13 @@ public final class NodeClient implements AutoCloseable {
      * @param tls how to verify the node's certificate, or null for plaintext
      */
     NodeClient(String endpoint, @Nullable TlsConfig tls) {
+        this(endpoint, tls, NioSocketChannel::new);
+    }
+
+    private NodeClient(String endpoint, @Nullable TlsConfig tls, ChannelFactory<NioSocketChannel> sockets) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(LOOPS)
-                .channelType(NioSocketChannel.class)
+                .channelFactory(sockets)
                 .executor(CALLBACKS)
                 .maxInboundMessageSize(MESSAGE_BYTES)
                 .disableRetry();
@@ -89,6 +96,20 @@ public final class NodeClient implements AutoCloseable {
                         ? builder.usePlaintext()
                         : builder.sslContext(trusting(tls.caBundle())).overrideAuthority(TlsConfig.SERVER_NAME))
                 .build();
+    }
+
+    /**
+     * A client whose connections are refused, as by a stopped node, so that its writes definitely fail. Those of a closed
+     * client have an unknown outcome, and thousands of them make the linearizability checker time out.
+     */
+    static NodeClient refused(String endpoint) {
+        return new NodeClient(endpoint, null, () -> new NioSocketChannel() {
+            @Override
+            protected boolean doConnect(SocketAddress remote, SocketAddress local) throws Exception {
+                doClose();
+                throw new ConnectException("the node is hidden");
+            }
+        });
     }
 
     private static SslContext trusting(Path caBundle) {

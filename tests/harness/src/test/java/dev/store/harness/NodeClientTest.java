@@ -1,7 +1,11 @@
 package dev.store.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
@@ -41,6 +45,15 @@ class NodeClientTest {
     void close() {
         link.close();
         node.shutdownNow();
+    }
+
+    @Test
+    void aWriteOfARefusedClientDefinitelyFails() {
+        try (NodeClient client = NodeClient.refused("127.0.0.1:" + node.getPort())) {
+            Throwable failure = catchThrowable(() -> client.put("key", ByteString.EMPTY, Await.TIMEOUT));
+
+            assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.UNREACHABLE);
+        }
     }
 
     @Test
