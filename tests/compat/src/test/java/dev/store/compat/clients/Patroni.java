@@ -131,7 +131,7 @@ final class Patroni implements AutoCloseable {
                 %2$s
                 watchdog: {mode: "off"}
                 bootstrap:
-                  dcs: {ttl: 20, loop_wait: 1, retry_timeout: 5}
+                  dcs: {ttl: 22, loop_wait: 1, retry_timeout: 10}
                   initdb: [encoding: UTF8, no-sync]
                 postgresql:
                   listen: "127.0.0.1:%3$d"
