@@ -34,17 +34,18 @@ public final class ServiceBalancer implements AutoCloseable {
         this.options = options;
         this.service = service;
         this.destinations = new DestinationWatcher(services, calls, service, new DestinationWatcher.Listener() {
-                    @Override
-                    public void changed() {
-                        update();
-                    }
+            @Override
+            public void changed() {
+                update();
+            }
 
-                    @Override
-                    public void interrupted(StoreException cause) {
-                        // Keep using the last known state.
-                    }
-                })
-                .start();
+            @Override
+            public void interrupted(StoreException cause) {
+                // Keep using the last known state.
+            }
+        });
+        // The listener reads the field, and can run before this constructor returns.
+        destinations.start();
     }
 
     private synchronized void update() {

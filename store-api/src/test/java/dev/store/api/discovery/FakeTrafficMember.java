@@ -64,7 +64,11 @@ final class FakeTrafficMember implements AutoCloseable {
     }
 
     StoreClient client() {
-        return StoreClient.connect("127.0.0.1:" + server.getPort());
+        return StoreClient.connect(endpoint());
+    }
+
+    String endpoint() {
+        return "127.0.0.1:" + server.getPort();
     }
 
     synchronized void publish(TrafficPolicy.Builder next) {
