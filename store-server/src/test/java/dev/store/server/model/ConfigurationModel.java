@@ -3,6 +3,7 @@ package dev.store.server.model;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigChange;
 import dev.store.api.configuration.ConfigClient;
+import dev.store.api.configuration.ConfigListener;
 import dev.store.api.configuration.ConfigSubscriber;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Draft;
@@ -10,6 +11,7 @@ import dev.store.api.configuration.GrayRule;
 import dev.store.api.configuration.Identity;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
 import dev.store.server.testing.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +35,18 @@ final class ConfigurationModel implements Model {
     private static final List<String> INSTANCES = List.of("i-0", "i-1", "i-2");
 
     /** A subscribing instance, with the versions that it has received. */
-    private static final class Subscriber {
+    private static final class Subscriber implements ConfigListener {
         private final String instance;
         private final Map<String, EntryModel> models;
         private final Map<String, List<Long>> received = new ConcurrentHashMap<>();
         private final Map<String, ConfigVersion> seen = new ConcurrentHashMap<>();
         private final Random failures;
+
+        /**
+         * The version from which each entry must be complete. A subscriber resumes from the versions that it has, so an
+         * entry that it lacked at an interruption starts with the next version that it receives.
+         */
+        private final Map<String, Long> completeFrom = new ConcurrentHashMap<>();
 
         Subscriber(String instance, Map<String, EntryModel> models, long seed) {
             this.instance = instance;
@@ -46,7 +54,20 @@ final class ConfigurationModel implements Model {
             this.failures = new Random(seed + instance.hashCode());
         }
 
-        void onChange(ConfigChange change) {
+        @Override
+        public void onInterrupted(StoreException cause) {
+            for (String name : models.keySet()) {
+                ConfigVersion last = seen.get(name);
+                if (last == null || last.number() == 0) {
+                    completeFrom.put(name, Long.MAX_VALUE);
+                }
+            }
+        }
+
+        @Override
+        public void onChange(ConfigChange change) {
+            completeFrom.replace(
+                    change.name().name(), Long.MAX_VALUE, change.version().number());
             received.computeIfAbsent(change.name().name(), name -> new CopyOnWriteArrayList<>())
                     .add(change.version().number());
             seen.put(change.name().name(), change.version());
@@ -86,7 +107,9 @@ final class ConfigurationModel implements Model {
                     at += found + 1;
                 }
                 Model.expect(
-                        numbers.containsAll(model.activeVersions()),
+                        model.activeVersions().stream()
+                                .filter(number -> number >= completeFrom.getOrDefault(name, 0L))
+                                .allMatch(numbers::contains),
                         "%s received %s of %s, but the active versions were %s",
                         instance,
                         numbers,
@@ -117,7 +140,7 @@ final class ConfigurationModel implements Model {
                         .follow()
                         .group(group)
                         .as(Identity.of(follower.instance))
-                        .start(follower::onChange));
+                        .start(follower));
             }
             open.forEach(subscriber -> subscriber.begun().join());
             for (int i = 0; i < STEPS; i++) {
