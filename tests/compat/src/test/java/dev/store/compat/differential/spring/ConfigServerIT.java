@@ -169,6 +169,7 @@ class ConfigServerIT {
                         "formats.json", "{\"a\": 1}",
                         "escapes.yml", "path: 'C:\\data'\n",
                         "reference.yml", "host: ${spring/application.yml:host}\n",
+                        "spellings.yml", "spring.config.activate: {onProfile: dev, on-profile: prod}\n",
                         "numbers.yml", "list: [{1: one}]\n",
                         "tagged.yml", "day: !!timestamp 2026-01-02\n"))));
 
@@ -181,6 +182,7 @@ class ConfigServerIT {
         differs("spring-store-placeholders", "differences/reference-default.json", ANY);
         differs("spring-yaml-tags", "tagged/default/differences", ANY);
         differs("spring-keys-in-lists", "numbers/default/differences", ANY);
+        differs("spring-two-spellings", "spellings/prod/differences", ANY);
         differs("spring-directories", "shop/prod/main/sub/file.txt", ANY);
         differs("spring-master", "shop/prod/master", ANY);
         differs("spring-accept", "shop/prod", V1);

@@ -85,9 +85,11 @@ final class RandomRepositories {
     }
 
     private String file(boolean yaml, boolean specific) {
+        // Documents can run together, and two spellings in one document are the listed difference spring-two-spellings.
+        String spelling = pick(SPELLINGS);
         List<String> documents = new ArrayList<>();
         for (int i = 1 + random.nextInt(3); i > 0; i--) {
-            documents.add(document(yaml, specific).entrySet().stream()
+            documents.add(document(yaml, specific, spelling).entrySet().stream()
                     .map(property -> (yaml
                                     ? "'" + property.getKey() + "': "
                                     : property.getKey() + pick(List.of("=", " = ", ": ", " ")))
@@ -101,7 +103,7 @@ final class RandomRepositories {
         return random.nextInt(5) == 0 ? text.replace("\n", "\r\n") : text;
     }
 
-    private Map<String, String> document(boolean yaml, boolean specific) {
+    private Map<String, String> document(boolean yaml, boolean specific, String spelling) {
         Map<String, String> properties = new LinkedHashMap<>();
         List<String> keys = new ArrayList<>(KEYS);
         Collections.shuffle(keys, random);
@@ -111,7 +113,7 @@ final class RandomRepositories {
         String quote = yaml ? "'" : "";
         boolean conditional = random.nextInt(3) == 0;
         if (conditional) {
-            properties.put("spring.config.activate." + pick(SPELLINGS), quote + pick(CONDITIONS) + quote);
+            properties.put("spring.config.activate." + spelling, quote + pick(CONDITIONS) + quote);
         }
         if (random.nextInt(15) == 0) {
             properties.put(
