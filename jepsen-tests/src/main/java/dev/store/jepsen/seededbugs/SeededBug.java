@@ -71,6 +71,7 @@ enum SeededBug {
                     "? current + 1 : Math.max(compacted, spec.startRevision() - 1);")),
     /** Changes at the compaction revision are treated as compacted (etcd 18089, 19179). */
     EVENT_LOST_AT_COMPACTION(
+            60,
             WorkloadKind.WATCH,
             FaultGroup.KILL,
             raft(

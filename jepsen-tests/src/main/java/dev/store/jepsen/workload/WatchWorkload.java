@@ -5,8 +5,10 @@ import dev.store.harness.Node;
 import dev.store.jepsen.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +21,7 @@ public final class WatchWorkload implements Workload {
     private static final int WRITERS = 6;
     private static final int EARLY = 10;
     private static final int LATE = 40;
+    private static final int ACROSS_RESTARTS = 10;
     private static final int AROUND = 150;
 
     private final List<Node> nodes;
@@ -28,6 +31,7 @@ public final class WatchWorkload implements Workload {
     private final RegisterClients traffic;
     private final ClientThreads disturbers = new ClientThreads();
     private final List<WatchProcess> watchers = new ArrayList<>();
+    private final Set<Node> stopped = new HashSet<>();
 
     /**
      * Creates the workload.
@@ -72,6 +76,7 @@ public final class WatchWorkload implements Workload {
     private void disturb(Random dice) {
         WatchProcess victim = watchers.get(dice.nextInt(watchers.size()));
         int what = dice.nextInt(10);
+        nodes.forEach(this::watchAcrossRestart);
         if (what < 4) {
             victim.disconnect();
         } else if (what < 6) {
@@ -79,6 +84,18 @@ public final class WatchWorkload implements Workload {
         } else if (watchers.size() < EARLY + LATE) {
             // The start may be a future revision. It stays recent, because a compacted one would only produce an error.
             add(dice, Math.max(1, revision.get() + dice.nextInt(2 * AROUND) - AROUND));
+        }
+    }
+
+    /**
+     * Adds a watcher that waits for a stopped node and asks it for the whole history. It resumes exactly at the compaction
+     * revision, which a restarted node must read from its disk. Random start revisions rarely reach this case.
+     */
+    private void watchAcrossRestart(Node node) {
+        if (node.isRunning()) {
+            stopped.remove(node);
+        } else if (stopped.add(node) && watchers.size() < EARLY + LATE + ACROSS_RESTARTS) {
+            watchers.add(new WatchProcess("watcher " + watchers.size() + " of " + PREFIX, PREFIX, 1, () -> node));
         }
     }
 
