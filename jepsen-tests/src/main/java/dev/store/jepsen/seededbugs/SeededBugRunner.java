@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 public final class SeededBugRunner {
     private static final int NODES = 3;
 
+    /** A model gets more time until it has played this many seeds, since a busy machine manages only a few. */
+    private static final int MIN_SEEDS = 20;
+
     private final PrintStream out;
     private final boolean namespaces;
     private final int seconds;
@@ -104,6 +107,9 @@ public final class SeededBugRunner {
         Path output = directory.resolve("output.txt");
         ModelTests models = new ModelTests(directory, List.of(classes));
         boolean held = models.run(bug.model(), seed, (long) seconds * attempts, output);
+        for (int run = 1; held && run < attempts && models.next(bug.model()) - seed < MIN_SEEDS; run++) {
+            held = models.run(bug.model(), ModelTests.CONTINUE, (long) seconds * attempts, output);
+        }
         try {
             return new Detection(name, !held, (int) (models.next(bug.model()) - seed), Files.readString(output));
         } catch (IOException e) {
