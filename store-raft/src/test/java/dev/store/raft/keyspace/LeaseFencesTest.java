@@ -2,6 +2,7 @@ package dev.store.raft.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.CheckpointLeases;
@@ -11,6 +12,8 @@ import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.LeaseDeadline;
 import dev.store.raft.v1.LogBatch;
 import dev.store.raft.v1.RenewLeases;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the fencing by term and epoch that keeps a deposed leader's commands from expiring a live lease. */
@@ -103,5 +106,17 @@ class LeaseFencesTest {
                 .setEpoch(lease.epoch())
                 .setDeadlineMs(lease.deadlineMs())
                 .build();
+    }
+
+    @Test
+    void theLeaderKnowsALeaseBeforeViewsAndWatchersHearOfIt() {
+        LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> 0);
+        keeper.lead(TERM, 0, List.of());
+        List<Long> remainingMs = new ArrayList<>();
+
+        new TestKeyspace(new MemoryStore(), keeper, () -> remainingMs.add(keeper.remainingMs(7)))
+                .apply(Commands.grant(7, 60_000));
+
+        assertThat(remainingMs).containsExactly(60_000L);
     }
 }

@@ -26,17 +26,22 @@ public final class TestKeyspace {
     public int level;
 
     public TestKeyspace(OrderedStore store) {
+        this(store, LeaseObserver.NONE, () -> {});
+    }
+
+    TestKeyspace(OrderedStore store, LeaseObserver leases, Runnable onApplied) {
         AppliedListener listener = new AppliedListener() {
             @Override
             public void onApplied(List<RevisionEvents> revisions, long currentRevision, long compactRevision) {
                 events.addAll(revisions);
+                onApplied.run();
             }
 
             @Override
             public void onSnapshotInstalled(long currentRevision, long compactRevision) {}
         };
-        this.keyspace = StoredKeyspace.open(
-                store, new StoredKeyspace.Observers(listener, LeaseObserver.NONE, Runnable::run, failure -> {
+        this.keyspace =
+                StoredKeyspace.open(store, new StoredKeyspace.Observers(listener, leases, Runnable::run, failure -> {
                     throw new AssertionError(failure);
                 }));
     }

@@ -205,7 +205,7 @@ public final class StoredKeyspace implements Keyspace {
 
     private void notifyListeners(MetaState after, BatchApplier applier) {
         hashes.add(after.applied().index(), after.hash());
-        listener.onApplied(applier.revisions(), after.revision(), after.compactRevision());
+        // Leases come first: a keepalive may name a lease as soon as a view or a watcher has seen one of its keys.
         for (long id : applier.leaseCommands().changed()) {
             LeaseState lease = leases.get(id);
             if (lease != null) {
@@ -213,6 +213,7 @@ public final class StoredKeyspace implements Keyspace {
             }
         }
         applier.leaseCommands().removed().forEach(leaseObserver::removed);
+        listener.onApplied(applier.revisions(), after.revision(), after.compactRevision());
         compactor.compactTo(after.compactRevision());
     }
 
