@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,7 @@ class ServiceChannelTest {
                 .register(Registration.of("s", "h", id)
                         .address("127.0.0.1")
                         .port("grpc", server.getPort())
+                        .persistent()
                         .version(version)
                         .weight(weight))
                 .join();
@@ -144,15 +146,16 @@ class ServiceChannelTest {
         store.services()
                 .setPolicy("s", Policy.DEFAULT.ejection(Duration.ofMinutes(5)))
                 .join();
-        hangs = "hung";
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget("store:///s").usePlaintext().build();
         try {
-            TestCluster.await("five failed calls", () -> {
-                var unused = call(channel, Duration.ofSeconds(1));
-                return calls.getOrDefault("hung", 0) >= 5;
-            });
-            // The last of them has finished by now, and is counted.
+            TestCluster.await("all are connected", () -> spread(channel, 6).size() == 3);
+            calls.clear();
+            hangs = "hung";
+            // On a busy machine, a call can time out before it arrives, so the instance may see fewer than five.
+            TestCluster.await("the ejection", () -> IntStream.range(0, 12)
+                    .allMatch(i -> call(channel, Duration.ofSeconds(1)).isOk()));
+            assertThat(calls.get("hung")).isBetween(1, 5);
             assertThat(spread(channel, 60)).doesNotContainKey("hung");
         } finally {
             channel.shutdownNow();
