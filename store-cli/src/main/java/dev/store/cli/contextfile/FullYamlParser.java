@@ -1,5 +1,6 @@
 package dev.store.cli.contextfile;
 
+import dev.store.api.text.YamlErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,8 +90,8 @@ final class FullYamlParser {
                                     .map(mark -> "line " + (mark.getLine() + 1) + ": ")
                                     .orElse("") + e.getProblem() + " (expected: YAML)",
                     e);
-        } catch (YamlEngineException e) {
-            throw new IllegalArgumentException(e.getMessage() + " (expected: YAML)", e);
+        } catch (YamlEngineException | NumberFormatException e) {
+            throw new IllegalArgumentException(YamlErrors.describe(e) + " (expected: YAML)", e);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.store.cli.traffic;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.text.Utf8Text;
+import dev.store.api.text.YamlErrors;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
 import java.io.IOException;
@@ -199,8 +200,8 @@ final class PolicyFile {
                     path + ", line " + (document.linesBefore + line) + ", column " + column + ": " + e.getProblem()
                             + " (expected: YAML or JSON)",
                     e);
-        } catch (YamlEngineException e) {
-            throw new IllegalArgumentException(path + ": " + e.getMessage() + " (expected: YAML or JSON)", e);
+        } catch (YamlEngineException | NumberFormatException e) {
+            throw new IllegalArgumentException(path + ": " + YamlErrors.describe(e) + " (expected: YAML or JSON)", e);
         }
     }
 

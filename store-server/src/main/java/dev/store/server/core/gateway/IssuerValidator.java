@@ -93,7 +93,7 @@ final class IssuerValidator {
         try {
             URI url = new URI(text);
             if (("https".equals(url.getScheme()) || "http".equals(url.getScheme()))
-                    && text.equals(url.toASCIIString())
+                    && text.chars().allMatch(c -> c < 0x80)
                     && url.getHost() != null
                     && HostAddress.isUsable(KeySets.host(url))
                     && url.getUserInfo() == null

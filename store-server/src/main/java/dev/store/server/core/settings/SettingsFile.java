@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.files.FileAccess;
 import dev.store.api.files.InputFiles;
 import dev.store.api.text.Utf8Text;
+import dev.store.api.text.YamlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,8 +92,8 @@ public final class SettingsFile {
             compose(label, text).ifPresent(this::readRoot);
         } catch (MarkedYamlEngineException e) {
             errors.add(e.getProblemMark().map(this::at).orElse(label) + ": not YAML: " + e.getProblem());
-        } catch (YamlEngineException e) {
-            errors.add(label + ": not YAML: " + e.getMessage());
+        } catch (YamlEngineException | NumberFormatException e) {
+            errors.add(label + ": not YAML: " + YamlErrors.describe(e));
         }
     }
 

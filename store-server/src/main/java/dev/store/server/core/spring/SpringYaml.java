@@ -1,5 +1,6 @@
 package dev.store.server.core.spring;
 
+import dev.store.api.text.YamlErrors;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,8 +43,8 @@ public final class SpringYaml {
             }
         } catch (MarkedYamlEngineException e) {
             throw new UnreadableFileException(String.valueOf(e.getProblem()));
-        } catch (YamlEngineException e) {
-            throw new UnreadableFileException(String.valueOf(e.getMessage()));
+        } catch (YamlEngineException | NumberFormatException e) {
+            throw new UnreadableFileException(YamlErrors.describe(e));
         } catch (StackOverflowError e) {
             // Publication limits the depth, but placeholders can insert further levels.
             throw new UnreadableFileException("it is nested too deeply");

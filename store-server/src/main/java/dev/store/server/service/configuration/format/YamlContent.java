@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.store.api.Limits;
+import dev.store.api.text.YamlErrors;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,8 @@ final class YamlContent {
             throw mark == null
                     ? new ContentParser.Malformed(problem, 0, 0)
                     : new ContentParser.Malformed(problem, mark.getLine() + 1, mark.getColumn() + 1);
-        } catch (YamlEngineException e) {
-            throw new ContentParser.Malformed(String.valueOf(e.getMessage()), 0, 0);
+        } catch (YamlEngineException | NumberFormatException e) {
+            throw new ContentParser.Malformed(YamlErrors.describe(e), 0, 0);
         }
     }
 

@@ -40,7 +40,7 @@ final class YamlQuoting implements Quoting {
         try {
             quoting.findScalars();
             return quoting;
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             return (start, end, value) -> value.text();
         }
     }
@@ -135,7 +135,7 @@ final class YamlQuoting implements Quoting {
                 }
             }
             return scalars == 1;
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             return false;
         }
     }

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fuzzes content validation: any content is quickly accepted or rejected, and accepted content parses consistently. */
 class ContentParserFuzzTest {
@@ -92,5 +94,15 @@ class ContentParserFuzzTest {
                 assertThat(e.getMessage()).isNotBlank();
             }
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"u", "x", "UFFFFFFFF\""})
+    void aBrokenHexadecimalEscapeIsRejected(String escape) {
+        ByteString content = ByteString.copyFromUtf8("a: \"\\" + escape);
+
+        assertThatThrownBy(() -> ContentParser.check(ENTRY, ConfigType.CONFIG_TYPE_YAML, content))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContaining("escape");
     }
 }

@@ -134,7 +134,9 @@ class CheckProberTest {
     void anyLocationLeadsToTheSameHostOrNowhere() {
         HttpTarget first = new HttpTarget("::1", 80, false, HttpCheck.getDefaultInstance());
         Fuzz.damage(List.of("https://[::1]:8443/a?b#c", "../ä/./b?c=d", "//[::1]/", "?a", "mailto:a"), location -> {
-            HttpTarget next = first.follow(new HttpProbe.Redirect(302, location), "");
+            // A header arrives as bytes, so it cannot hold half of a surrogate pair.
+            String header = new String(location.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+            HttpTarget next = first.follow(new HttpProbe.Redirect(302, header), "");
             if (next != null) {
                 assertThat(next.host()).isEqualTo("::1");
                 assertThat(next.request().getPath()).matches("/[!-~]*");
