@@ -35,8 +35,11 @@ public final class FeatureLevel {
      */
     public static final int PROXY_POLICIES = 6;
 
+    /** Room for large fleets: the limits on leases, writing clients and logins are higher, and the heap limits them first. */
+    public static final int FLEET = 7;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = PROXY_POLICIES;
+    public static final int NEWEST = FLEET;
 
     private FeatureLevel() {}
 
