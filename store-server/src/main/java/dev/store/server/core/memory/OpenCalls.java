@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the number of calls in flight over all connections, including watches, lock waits, subscriptions and all other
@@ -20,44 +20,58 @@ public final class OpenCalls implements ServerInterceptor {
     /** This many calls are always allowed, however much memory is in use. */
     private static final int MIN_CALLS = 1_000;
 
-    private final int heapLimit;
-    private volatile int max;
-    private final AtomicInteger inFlight = new AtomicInteger();
+    private final long heapLimitBytes;
+    private volatile long maxBytes;
+    private final AtomicLong heldBytes = new AtomicLong();
 
-    OpenCalls(int max) {
-        this.heapLimit = max;
-        this.max = max;
+    OpenCalls(long maxCalls) {
+        this.heapLimitBytes = maxCalls * CALL_BYTES;
+        this.maxBytes = heapLimitBytes;
     }
 
     /** Creates a limit that corresponds to a third of the heap. */
     public static OpenCalls ofHeap() {
-        return new OpenCalls((int)
-                Math.min(Integer.MAX_VALUE / CALL_BYTES, Runtime.getRuntime().maxMemory() / 3 / CALL_BYTES));
+        return new OpenCalls(Runtime.getRuntime().maxMemory() / 3 / CALL_BYTES);
     }
 
     /** Sets the memory that is currently available for calls. Open calls are not closed. */
     void setAvailableBytes(long bytes) {
-        max = (int) Math.min(heapLimit, Math.max(Math.min(MIN_CALLS, heapLimit), bytes / CALL_BYTES));
+        maxBytes = Math.min(heapLimitBytes, Math.max((long) MIN_CALLS * CALL_BYTES, bytes));
     }
 
     /** The memory usage and limit of open calls. */
     public MemoryUse memory() {
-        return new MemoryUse("open calls and streams", (long) inFlight.get() * CALL_BYTES, (long) max * CALL_BYTES);
+        return new MemoryUse("open calls and streams", heldBytes.get(), maxBytes);
+    }
+
+    /**
+     * Reserves the memory of one subscription inside an open stream.
+     *
+     * @throws StoreException with {@code OVERLOADED} if there is no room for new subscriptions
+     */
+    public void reserveSubscription(int bytes) {
+        if (heldBytes.addAndGet(bytes) > maxBytes) {
+            heldBytes.addAndGet(-bytes);
+            throw new StoreException(
+                    ErrorCode.OVERLOADED,
+                    "calls and streams in flight: " + maxBytes / CALL_BYTES
+                            + " (expected: fewer on this member, or a larger -Xmx)");
+        }
+    }
+
+    /** Releases the memory of {@link #reserveSubscription}. Call it once for each reservation. */
+    public void releaseSubscription(int bytes) {
+        heldBytes.addAndGet(-bytes);
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (inFlight.incrementAndGet() > max) {
-            inFlight.decrementAndGet();
-            throw new StoreException(
-                    ErrorCode.OVERLOADED,
-                    "calls and streams in flight: " + max + " (expected: fewer on this member, or a larger -Xmx)");
-        }
+        reserveSubscription(CALL_BYTES);
         try {
             return new Counted<>(next.startCall(call, headers));
         } catch (RuntimeException | Error e) {
-            inFlight.decrementAndGet();
+            heldBytes.addAndGet(-CALL_BYTES);
             throw e;
         }
     }
@@ -70,13 +84,13 @@ public final class OpenCalls implements ServerInterceptor {
 
         @Override
         public void onCancel() {
-            inFlight.decrementAndGet();
+            heldBytes.addAndGet(-CALL_BYTES);
             super.onCancel();
         }
 
         @Override
         public void onComplete() {
-            inFlight.decrementAndGet();
+            heldBytes.addAndGet(-CALL_BYTES);
             super.onComplete();
         }
     }
