@@ -94,7 +94,7 @@ final class ReplicaStatus {
         DivisionInfo info = division.getInfo();
         keepsUp = readiness.update(
                 new Readiness.Sample(
-                        leadership.leading() || otherLeader(info) != null,
+                        leadership.leading() || otherLeader() != null,
                         info.getCurrentTerm(),
                         machine.getLastAppliedTermIndex().getTerm(),
                         applied.index(),
@@ -107,7 +107,7 @@ final class ReplicaStatus {
         RaftServer.Division division = raft.division();
         DivisionInfo info = division.getInfo();
         boolean leading = leadership.leading();
-        String other = otherLeader(info);
+        String other = otherLeader();
         // A node that is still joining is not ready: a rolling restart must not go on to the next member yet.
         boolean admitted = leading || OwnMembership.isAdmitted(division);
         return new ReplicaInfo(
@@ -205,8 +205,8 @@ final class ReplicaStatus {
                         + " on all members, and correct the one that differs");
     }
 
-    private @Nullable String otherLeader(DivisionInfo info) {
-        RaftPeerId leader = info.getLeaderId();
+    private @Nullable String otherLeader() {
+        RaftPeerId leader = progress.leader();
         return leader == null || leader.equals(raft.self()) ? null : RaftIds.name(leader);
     }
 

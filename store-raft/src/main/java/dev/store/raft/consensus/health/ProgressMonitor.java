@@ -48,6 +48,7 @@ public final class ProgressMonitor {
     private final RaftPort raft;
     private final HealthExchange exchange;
     private final Failover failover;
+    private final KnownLeader knownLeader;
 
     /** Null until the log is open. */
     private volatile @Nullable DiskLatency disk;
@@ -84,6 +85,7 @@ public final class ProgressMonitor {
     public ProgressMonitor(Dependencies member) {
         this.member = member;
         this.raft = member.raft();
+        this.knownLeader = new KnownLeader(raft::division);
         this.exchange = new HealthExchange(raft.endpoints(), this::replicates);
         this.failover = new Failover(member.transfer(), member.campaign());
     }
@@ -103,6 +105,7 @@ public final class ProgressMonitor {
     }
 
     private void check() {
+        knownLeader.check();
         List<HealthReport> others = exchange.reports();
         long highest =
                 others.stream().mapToLong(HealthReport::getAppliedIndex).max().orElse(-1);
@@ -161,7 +164,7 @@ public final class ProgressMonitor {
         HealthReport.Builder report = disk().report()
                 .setMember(raft.id())
                 .setTerm(division.getInfo().getCurrentTerm())
-                .setLeader(Objects.toString(division.getInfo().getLeaderId(), ""))
+                .setLeader(Objects.toString(leader(), ""))
                 .setSyncedIndex(division.getRaftLog().getFlushIndex())
                 .setAppliedIndex(applied)
                 .setChecksBehind((int) appliedElsewhere.stream()
@@ -192,6 +195,11 @@ public final class ProgressMonitor {
     public HealthReport exchange(HealthReport caller) {
         exchange.received(caller);
         return report();
+    }
+
+    /** The leader that this member hears from, which may be itself; null if there is none. */
+    public @Nullable RaftPeerId leader() {
+        return knownLeader.id();
     }
 
     /** Whether the comparison with the other members allows this member to be ready. */
