@@ -156,7 +156,7 @@ public final class Calls {
          * Called last, when the stream has closed. To continue, open a new stream; it goes to another member if this
          * one has failed.
          *
-         * @param error the reason; null if the member closed the stream normally
+         * @param error the reason; null if the member closed the stream normally, or if the client has moved to another member
          */
         void onEnd(@Nullable StoreException error);
     }
@@ -202,16 +202,34 @@ public final class Calls {
         /** Whether this client ended the call, so that its error says nothing about the member. */
         private volatile boolean canceled;
 
+        /** Whether the call was ended because the client has moved to another member. */
+        private volatile boolean moved;
+
+        /** Whether the call is a stream. A long poll stays where it is until it completes. */
+        private final boolean movable;
+
+        @GuardedBy("this")
+        private Runnable unregister = () -> {};
+
         OpenStream(Endpoint endpoint, MethodDescriptor<Q, R> method, StreamListener<R> listener) {
             this.endpoint = endpoint;
             this.channel = endpoint.channel();
             this.call = channel.newCall(method, CallOptions.DEFAULT);
             this.listener = listener;
+            this.movable = method.getType() != MethodDescriptor.MethodType.UNARY;
         }
 
         void open() {
             call.start(this, new Metadata());
             call.request(1);
+            synchronized (this) {
+                if (movable && !ended) {
+                    unregister = endpoint.onLeave(() -> {
+                        moved = true;
+                        cancel();
+                    });
+                }
+            }
         }
 
         @Override
@@ -263,8 +281,9 @@ public final class Calls {
         public void onClose(Status status, Metadata trailers) {
             synchronized (this) {
                 ended = true;
+                unregister.run();
             }
-            if (status.isOk()) {
+            if (status.isOk() || moved) {
                 listener.onEnd(null);
                 return;
             }

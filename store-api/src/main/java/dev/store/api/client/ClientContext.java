@@ -53,6 +53,7 @@ final class ClientContext {
         this.writeRouter = new WriteRouter(endpoints);
         this.failFast = failFast;
         this.callbacks = callbacks;
+        endpoints.rebalanceWith(new Rebalancer(this));
     }
 
     Endpoints endpoints() {
@@ -189,6 +190,19 @@ final class ClientContext {
             }
         }
         return made;
+    }
+
+    /** Moves the watches of keys to the member that the client now uses. */
+    void moveWatches() {
+        WatchStreams open = watches;
+        if (open != null) {
+            open.context().execute(open::rebalance);
+        }
+    }
+
+    /** Whether the client chooses its member for the sake of its writes. */
+    boolean followsLeader() {
+        return watches == null && writeRouter.writesOften(System.nanoTime());
     }
 
     synchronized LeaseRenewer keepAlives() {

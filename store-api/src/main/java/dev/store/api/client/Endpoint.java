@@ -3,6 +3,8 @@ package dev.store.api.client;
 import dev.store.api.error.ErrorCode;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,8 @@ final class Endpoint {
 
     private final String address;
     private final ChannelFactory channelFactory;
+    private final long rank = ThreadLocalRandom.current().nextLong();
+    private final Set<Runnable> leaveActions = ConcurrentHashMap.newKeySet();
     private volatile @Nullable ManagedChannel channel;
     private long openedNanos;
     private volatile int failures;
@@ -27,6 +31,36 @@ final class Endpoint {
 
     String address() {
         return address;
+    }
+
+    /** The random number by which this client orders the members. */
+    long rank() {
+        return rank;
+    }
+
+    /**
+     * Registers the action that ends a stream when the client has moved to another member. The action must not block.
+     *
+     * @return unregisters the action; call it when the stream has closed
+     */
+    Runnable onLeave(Runnable action) {
+        leaveActions.add(action);
+        return () -> leaveActions.remove(action);
+    }
+
+    /** Whether the client has a connection to this member, or is trying to get one. */
+    boolean isInUse() {
+        ManagedChannel open = channel;
+        return !leaveActions.isEmpty() || (open != null && open.getState(false) != ConnectivityState.IDLE);
+    }
+
+    /** Ends the registered streams. The connection closes when its other calls have completed, and a new call opens another. */
+    void leave() {
+        leaveActions.forEach(Runnable::run);
+        ManagedChannel open = channel;
+        if (open != null) {
+            open.enterIdle();
+        }
     }
 
     /** The channel, created on first use. */

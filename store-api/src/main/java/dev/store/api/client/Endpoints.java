@@ -2,28 +2,24 @@ package dev.store.api.client;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the member that the client sends requests to. Thread-safe.
  *
- * <p>The client stays with a member until it fails. A failed member is avoided for an exponentially growing time. The
- * next member is chosen at random, and every 10 to 30 minutes the client chooses again on its own. The clients of a
- * failed member therefore spread over the others, and rebalance after it returns.
+ * <p>Each client ranks the members at random, and starts with the first. It stays with a member until that fails, and then takes the
+ * next one, so the clients of a failed member spread over the others. A failed member is avoided for an exponentially growing time.
+ * The {@link Rebalancer} brings the client back.
  */
 final class Endpoints {
-    private static final long SHORTEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(10);
-    private static final long LONGEST_STAY_NANOS = TimeUnit.MINUTES.toNanos(30);
-
     private final ChannelFactory channelFactory;
     private final boolean shuffled;
     private final List<Endpoint> others = new ArrayList<>(0);
     private volatile List<Endpoint> all;
-    private volatile int preferred;
-    private volatile long rebalanceAtNanos;
+    private volatile Endpoint preferred;
+    private volatile @Nullable Rebalancer rebalancer;
     private boolean closed;
 
     /**
@@ -34,14 +30,31 @@ final class Endpoints {
     Endpoints(List<String> addresses, ChannelFactory channelFactory, boolean shuffled) {
         this.channelFactory = channelFactory;
         this.shuffled = shuffled;
-        scheduleRebalance(System.nanoTime());
         List<Endpoint> list = new ArrayList<>(addresses.size());
         for (String address : addresses) {
             list.add(new Endpoint(address, channelFactory));
         }
         this.all = list;
-        // Clients that have the same list must not all start with the same member.
-        this.preferred = shuffled ? ThreadLocalRandom.current().nextInt(list.size()) : 0;
+        this.preferred = list.size() == 1 ? list.get(0) : ranked().get(0);
+    }
+
+    /** The members in this client's order of preference. */
+    List<Endpoint> ranked() {
+        return shuffled
+                ? all.stream().sorted(Comparator.comparingLong(Endpoint::rank)).toList()
+                : all;
+    }
+
+    void rebalanceWith(Rebalancer checks) {
+        rebalancer = checks;
+    }
+
+    /** Notes that the client may no longer be connected to its first choice alone. */
+    void rebalanceLater() {
+        Rebalancer checks = rebalancer;
+        if (checks != null && all.size() > 1) {
+            checks.start();
+        }
     }
 
     int size() {
@@ -65,15 +78,10 @@ final class Endpoints {
         return addresses;
     }
 
-    private void scheduleRebalance(long now) {
-        rebalanceAtNanos = now + ThreadLocalRandom.current().nextLong(SHORTEST_STAY_NANOS, LONGEST_STAY_NANOS);
-    }
-
     /** Makes an endpoint the one that the client stays with. */
-    void prefer(Endpoint endpoint) {
-        int index = all.indexOf(endpoint);
-        if (index >= 0) {
-            preferred = index;
+    synchronized void prefer(Endpoint endpoint) {
+        if (all.contains(endpoint)) {
+            preferred = endpoint;
         }
     }
 
@@ -84,35 +92,29 @@ final class Endpoints {
 
     /** The member to try next, other than those in {@code tried} if possible. */
     Endpoint pickOther(Collection<Endpoint> tried) {
-        List<Endpoint> list = all;
-        int start = preferred % list.size();
         long now = System.nanoTime();
-        Endpoint present = list.get(start);
-        boolean moves = shuffled && list.size() > 1 && now - rebalanceAtNanos >= 0;
-        if (!moves && !present.avoided(now) && !tried.contains(present)) {
+        Endpoint present = preferred;
+        if (!present.avoided(now) && !tried.contains(present)) {
             return present;
         }
-        List<Integer> usable = new ArrayList<>(list.size());
+        rebalanceLater();
+        List<Endpoint> list = ranked();
+        int start = Math.max(0, list.indexOf(present));
         @Nullable Endpoint soonest = null;
         for (int i = 0; i < list.size(); i++) {
-            int place = (start + i) % list.size();
-            Endpoint candidate = list.get(place);
+            Endpoint candidate = list.get((start + i) % list.size());
             if (tried.contains(candidate)) {
                 continue;
             }
             if (!candidate.avoided(now)) {
-                usable.add(place);
-            } else if (soonest == null || candidate.avoidUntilNanos() - soonest.avoidUntilNanos() < 0) {
+                prefer(candidate);
+                return candidate;
+            }
+            if (soonest == null || candidate.avoidUntilNanos() - soonest.avoidUntilNanos() < 0) {
                 soonest = candidate;
             }
         }
-        if (usable.isEmpty()) {
-            return soonest != null ? soonest : present;
-        }
-        int chosen = usable.get(shuffled ? ThreadLocalRandom.current().nextInt(usable.size()) : 0);
-        preferred = chosen;
-        scheduleRebalance(now);
-        return list.get(chosen);
+        return soonest != null ? soonest : present;
     }
 
     /** The endpoint with this address, which need not be among those that {@link #pick} chooses from. */
@@ -152,9 +154,10 @@ final class Endpoints {
                 gone.remove(endpoint);
                 list.add(endpoint);
             }
-            Endpoint current = all.get(preferred % all.size());
             all = list;
-            preferred = Math.max(0, list.indexOf(current));
+            if (!list.contains(preferred)) {
+                preferred = ranked().get(0);
+            }
             if (closed) {
                 gone.addAll(list);
             }
@@ -162,6 +165,7 @@ final class Endpoints {
         for (Endpoint endpoint : gone) {
             endpoint.close();
         }
+        rebalanceLater();
     }
 
     void close() {

@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseKeepAliveRequest;
@@ -17,6 +18,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     private final Endpoint endpoint;
     private final ManagedChannel channel;
     private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
+    private volatile Runnable unregister = () -> {};
 
     KeepAliveStream(LeaseRenewer keepAlives, Endpoint endpoint) {
         this.keepAlives = keepAlives;
@@ -26,8 +28,14 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     }
 
     void open() {
+        unregister = endpoint.onLeave(() -> keepAlives.context().execute(this::leave));
         call.start(this, new Metadata());
         call.request(4);
+    }
+
+    private void leave() {
+        close();
+        keepAlives.ended(this, new StoreException(ErrorCode.CANCELED, "the client has moved to another member"));
     }
 
     Endpoint endpoint() {
@@ -54,6 +62,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        unregister.run();
         StoreException cause = StatusTranslator.of(
                 status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
         keepAlives.context().execute(() -> keepAlives.ended(this, cause));

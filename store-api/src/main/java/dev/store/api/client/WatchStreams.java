@@ -25,9 +25,6 @@ final class WatchStreams {
     /** How long a slow listener may block the other watches of its stream. */
     private static final long SLOW_LISTENER_GRACE_NANOS = 500_000_000L;
 
-    /** The interval at which watches check whether the client has moved to another member. */
-    private static final Backoff REBALANCE_INTERVAL = new Backoff(1_200_000_000_000L, 1_200_000_000_000L);
-
     /** How long a watch that used to work retries after UNAUTHENTICATED, because a token rotation may be late. */
     private static final long NEW_TOKEN_NANOS = 60_000_000_000L;
 
@@ -55,7 +52,6 @@ final class WatchStreams {
     /** When the current series of stream failures began. */
     private long firstFailureNanos;
 
-    private boolean rebalanceScheduled;
     private boolean closed;
 
     WatchStreams(ClientContext clientContext) {
@@ -111,32 +107,12 @@ final class WatchStreams {
     }
 
     private WatchStream open(boolean dedicated) {
-        if (!rebalanceScheduled) {
-            rebalanceScheduled = true;
-            scheduleRebalance();
-        }
         WatchStream stream = new WatchStream(this, clientContext.endpoints().pick(failedEndpoint), dedicated);
         stream.open();
         return stream;
     }
 
-    private void scheduleRebalance() {
-        clientContext
-                .timer()
-                .after(
-                        REBALANCE_INTERVAL.pauseNanos(0),
-                        () -> context.execute(() -> {
-                            if (!closed) {
-                                rebalance();
-                                scheduleRebalance();
-                            }
-                        }));
-    }
-
-    /**
-     * Moves watches to the member that the client currently uses. Streams never close on their own, so after a rolling
-     * restart the last member would otherwise never get any watches.
-     */
+    /** Moves watches to the member that the client currently uses. */
     void rebalance() {
         Endpoint present = clientContext.endpoints().pick(null);
         for (WatchStream stream : List.copyOf(shared)) {

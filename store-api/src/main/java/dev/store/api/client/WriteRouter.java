@@ -18,11 +18,17 @@ final class WriteRouter {
     /** Most service instances write only a few times. They keep one connection, and do not all connect to the leader. */
     static final int WRITES_BEFORE_ROUTING = 20;
 
+    /** Writes are counted for this long. Otherwise every application would end up at the leader, if it only ran long enough. */
+    static final long WINDOW_NANOS = 60_000_000_000L;
+
     private final Endpoints endpoints;
 
     // Guarded by this.
     private final Set<Endpoint> followers = new HashSet<>();
     private long term;
+    /** A ring of the times of the last writes; the oldest is at {@code writes % length}. */
+    private final long[] writtenAtNanos = new long[WRITES_BEFORE_ROUTING];
+
     private long writes;
 
     WriteRouter(Endpoints endpoints) {
@@ -35,6 +41,7 @@ final class WriteRouter {
         if (endpoints.isOrdered() || !isWorthAvoiding(usual)) {
             return usual;
         }
+        endpoints.rebalanceLater();
         long now = System.nanoTime();
         for (Endpoint other : endpoints.all()) {
             if (!isWorthAvoiding(other) && !other.avoided(now) && other.connect()) {
@@ -46,12 +53,17 @@ final class WriteRouter {
     }
 
     private synchronized boolean isWorthAvoiding(Endpoint endpoint) {
-        return writes >= WRITES_BEFORE_ROUTING && followers.contains(endpoint);
+        return followers.contains(endpoint) && writesOften(System.nanoTime());
+    }
+
+    synchronized boolean writesOften(long nowNanos) {
+        return writes >= WRITES_BEFORE_ROUTING
+                && nowNanos - writtenAtNanos[(int) (writes % WRITES_BEFORE_ROUTING)] < WINDOW_NANOS;
     }
 
     /** Records the response to a write. */
     synchronized void acknowledged(Endpoint endpoint, ResponseHeader header) {
-        writes++;
+        writtenAtNanos[(int) (writes++ % WRITES_BEFORE_ROUTING)] = System.nanoTime();
         // The term also falls, when the cluster is restored from a snapshot.
         if (header.getRaftTerm() != term) {
             term = header.getRaftTerm();

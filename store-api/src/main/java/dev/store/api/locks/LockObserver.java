@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class LockObserver implements Observation {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
 
-    /** The interval at which the observer reconnects, so that it follows the client to a member that has come back. */
-    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
-
     private final Calls calls;
     private final String name;
     private final Consumer<Optional<Holder>> listener;
@@ -30,10 +27,6 @@ final class LockObserver implements Observation {
     /** The stream to cancel on close; it may have ended already. */
     @GuardedBy("this")
     private Calls.@Nullable Stream<ObserveLockRequest> stream;
-
-    /** Cancels the timer of the periodic reconnect. */
-    @GuardedBy("this")
-    private Runnable cancelRebalance = () -> {};
 
     /** The listener of the current stream; null between streams. */
     @GuardedBy("this")
@@ -88,7 +81,6 @@ final class LockObserver implements Observation {
             // The stream may have failed by now, and must not overwrite its successor.
             if (streamToken == token && !ended.isDone()) {
                 stream = opened;
-                cancelRebalance = calls.after(REBALANCE_INTERVAL.pause(0), opened::cancel);
                 return;
             }
         }
@@ -150,7 +142,6 @@ final class LockObserver implements Observation {
             Duration pause;
             synchronized (LockObserver.this) {
                 streamToken = null;
-                cancelRebalance.run();
                 pause = BACKOFF.pause(++failures);
             }
             if (ended.isDone()) {
@@ -175,7 +166,6 @@ final class LockObserver implements Observation {
         ended.complete(null);
         Calls.Stream<ObserveLockRequest> open;
         synchronized (this) {
-            cancelRebalance.run();
             open = stream;
         }
         if (open != null) {

@@ -3,6 +3,7 @@ package dev.store.api.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ResponseHeader;
 import io.grpc.InsecureChannelCredentials;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,5 +56,37 @@ class EndpointsTest {
         assertThat(tried).extracting(Endpoint::address).containsExactlyInAnyOrderElementsOf(ADDRESSES);
         assertThat(endpoints.pickOther(tried)).isIn(tried);
         endpoints.close();
+    }
+
+    @Test
+    void aNewMemberIsTheFirstChoiceOfItsShareOfClientsAndTheOthersKeepTheirs() {
+        String added = "127.0.0.1:4";
+        List<String> more = new ArrayList<>(ADDRESSES);
+        more.add(added);
+        int moved = 0;
+        for (int i = 0; i < 2_000; i++) {
+            Endpoints endpoints = endpoints(true);
+            Endpoint before = endpoints.pick(null);
+            endpoints.replace(more);
+            assertThat(endpoints.pick(null)).isSameAs(before);
+            String first = endpoints.ranked().get(0).address();
+            assertThat(first).isIn(before.address(), added);
+            moved += first.equals(added) ? 1 : 0;
+        }
+        assertThat(moved).isBetween(350, 650);
+    }
+
+    @Test
+    void onlyRecentWritesDrawAClientToTheLeader() {
+        Endpoints endpoints = endpoints(true);
+        WriteRouter router = new WriteRouter(endpoints);
+        long start = System.nanoTime();
+        for (int i = 0; i < WriteRouter.WRITES_BEFORE_ROUTING; i++) {
+            assertThat(router.writesOften(start)).isFalse();
+            router.acknowledged(endpoints.pick(null), ResponseHeader.getDefaultInstance());
+        }
+        assertThat(router.writesOften(start)).isTrue();
+        assertThat(router.writesOften(System.nanoTime() + WriteRouter.WINDOW_NANOS))
+                .isFalse();
     }
 }
