@@ -13,10 +13,13 @@ public enum Scenario {
     LOW_RATE {
         @Override
         void run(Trial trial) {
+            IdleWaiter.pause(AFTER_READY);
             long puts = 10 * trial.interval().toSeconds();
             Measurement slow = trial.sequentialPuts(puts, Duration.ofMillis(100));
-            trial.record("fresh cluster, 10 puts/s: p50, ms", slow.latency().p50() / 1e3);
-
+            trial.record(
+                    "10 puts/s, from 10 s after ready: p50, ms", slow.latency().p50() / 1e3);
+            trial.record(
+                    "10 puts/s, from 10 s after ready: p99, ms", slow.latency().p99() / 1e3);
             // A JVM compiles its periodic jobs during the first half minute.
             IdleWaiter.pause(trial.warmUp().dividedBy(2));
             ProcessStats idle = trial.idle();
@@ -31,6 +34,7 @@ public enum Scenario {
     SEQUENTIAL {
         @Override
         void run(Trial trial) {
+            IdleWaiter.pause(AFTER_READY);
             Measurement first = trial.sequentialPuts(1_000, Duration.ZERO);
             trial.record("first 1,000 sequential puts: p50, ms", first.latency().p50() / 1e3);
 
@@ -39,6 +43,10 @@ public enum Scenario {
             trial.record(
                     "sequential puts 3,000 to 7,000: p50, ms", later.latency().p50() / 1e3);
             trial.record("sequential puts 3,000 to 7,000: CPU per put, ms", later.serverMicrosPerOp() / 1e3);
+            Measurement direct = trial.sequentialPutsAtLeader(2_000);
+            trial.record(
+                    "sequential puts 7,000 to 9,000, at the leader: p50, ms",
+                    direct.latency().p50() / 1e3);
         }
     },
     /** Many clients, and then the workloads in which a few clients wait for each other. */
@@ -64,6 +72,9 @@ public enum Scenario {
                     trial.load("lock-contended@8", brief).perSecond());
         }
     };
+
+    /** The time that a new cluster gets to finish its start before the first put. */
+    private static final Duration AFTER_READY = Duration.ofSeconds(10);
 
     private static final double MEBIBYTE = 1 << 20;
 

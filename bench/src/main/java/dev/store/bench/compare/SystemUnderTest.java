@@ -11,6 +11,7 @@ import dev.store.bench.workload.Session;
 import dev.store.bench.zookeeper.ZookeeperSession;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -24,8 +25,8 @@ public enum SystemUnderTest {
         }
 
         @Override
-        Session open(Cluster cluster, int connections) {
-            return new EtcdSession(new Connections(cluster.endpoints(), connections, THREADS));
+        Session open(List<String> endpoints, int connections) {
+            return new EtcdSession(new Connections(endpoints, connections, THREADS));
         }
     },
     /** Store, over etcd's protocol. */
@@ -36,8 +37,8 @@ public enum SystemUnderTest {
         }
 
         @Override
-        Session open(Cluster cluster, int connections) {
-            return new EtcdSession(new Connections(cluster.endpoints(), connections, THREADS));
+        Session open(List<String> endpoints, int connections) {
+            return new EtcdSession(new Connections(endpoints, connections, THREADS));
         }
     },
     /** Store, over its own API. */
@@ -48,8 +49,8 @@ public enum SystemUnderTest {
         }
 
         @Override
-        Session open(Cluster cluster, int connections) {
-            return new StoreSession(new Connections(cluster.endpoints(), connections, THREADS));
+        Session open(List<String> endpoints, int connections) {
+            return new StoreSession(new Connections(endpoints, connections, THREADS));
         }
     },
     /** ZooKeeper, through its asynchronous Java client. */
@@ -61,8 +62,8 @@ public enum SystemUnderTest {
         }
 
         @Override
-        Session open(Cluster cluster, int connections) {
-            return new ZookeeperSession(cluster.endpoints(), connections);
+        Session open(List<String> endpoints, int connections) {
+            return new ZookeeperSession(endpoints, connections);
         }
     };
 
@@ -80,7 +81,12 @@ public enum SystemUnderTest {
     abstract Cluster start(Path home);
 
     /** Opens connections to a cluster, spread over its nodes. */
-    abstract Session open(Cluster cluster, int connections);
+    Session open(Cluster cluster, int connections) {
+        return open(cluster.endpoints(), connections);
+    }
+
+    /** Opens connections, spread over some nodes. */
+    abstract Session open(List<String> endpoints, int connections);
 
     /** Returns the name used on the command line and in results. */
     public String label() {

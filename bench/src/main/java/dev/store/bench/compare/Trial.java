@@ -16,6 +16,7 @@ import dev.store.harness.HarnessException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** One system's fresh cluster, on which a {@link Scenario} runs its workloads and records its results. */
@@ -50,8 +51,17 @@ final class Trial implements AutoCloseable {
 
     /** Puts keys one at a time, at the three nodes in turn, as etcd's own client does. */
     Measurement sequentialPuts(long count, Duration period) {
-        Job job = Job.of("put@1/" + SystemUnderTest.NODES, 1, 1);
-        try (Session session = system.open(cluster, job.connections());
+        return sequentialPuts(cluster.endpoints(), count, period);
+    }
+
+    /** Puts keys one at a time at the leader, as Store's Java client does when it writes often. */
+    Measurement sequentialPutsAtLeader(long count) {
+        return sequentialPuts(List.of(cluster.endpoints().get(cluster.leader())), count, Duration.ZERO);
+    }
+
+    private Measurement sequentialPuts(List<String> endpoints, long count, Duration period) {
+        Job job = Job.of("put@1/" + endpoints.size(), 1, 1);
+        try (Session session = system.open(endpoints, job.connections());
                 Workload puts = workload(session, job, new LoadDriver(servers, progress))) {
             ThreadProfile before = profile();
             Measurement measured = SequentialLoad.run(puts, count, period, servers);
