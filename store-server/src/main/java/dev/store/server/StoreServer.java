@@ -342,7 +342,10 @@ public final class StoreServer implements AutoCloseable {
     private NodeStatusReporter statusReporter(GrpcPort grpc) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.setOverallBudget(memory::isFull);
-        threads.every(Duration.ofSeconds(1), "memory", memory::refresh);
+        threads.every(Duration.ofSeconds(1), "memory", () -> {
+            memory.refresh();
+            feed.memory().forEach(view -> view.setSpareBytes(memory.spareBytes()));
+        });
         long startedAt = System.nanoTime();
         return new NodeStatusReporter(
                 new NodeStatusReporter.Build(ServerVersion.current(), ServerVersion.commit()),

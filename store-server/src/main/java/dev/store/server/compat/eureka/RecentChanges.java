@@ -1,6 +1,10 @@
 package dev.store.server.compat.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,8 +43,8 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     private final AtomicBoolean allOutdated = new AtomicBoolean(true);
     private final Set<String> outdated = ConcurrentHashMap.newKeySet();
 
-    /** The instances of each application at the last comparison. Guarded by this, as are the following fields. */
-    private final Map<String, Map<String, EurekaInstance>> known = new HashMap<>();
+    /** The services of each application at the last comparison. Guarded by this, as are the following fields. */
+    private final Map<String, List<ResolvedService>> known = new HashMap<>();
 
     /** The oldest change comes first. An instance is in at most one of the two maps. */
     private final Map<Key, Change> updates = new LinkedHashMap<>();
@@ -50,7 +54,16 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     private record Key(String application, String id) {}
 
-    private record Change(long atNanos, EurekaInstance instance) {}
+    /** The state is encoded, because every instance of the registry can have a change. */
+    private record Change(long atNanos, ByteString state, boolean isProtected) {
+        EurekaInstance instance() {
+            try {
+                return new EurekaInstance(InstanceState.parseFrom(state), isProtected);
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("cannot parse the state of an instance", e);
+            }
+        }
+    }
 
     /**
      * Creates the tracker.
@@ -91,9 +104,12 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     synchronized ObjectNode list() {
         return Applications.list(
                 Stream.concat(
-                        updates.values().stream().map(change -> change.instance.json()),
-                        deletions.values().stream().map(change -> change.instance.json(EurekaInstance.DELETED))),
-                Applications.hash(known.values().stream().flatMap(instances -> instances.values().stream())),
+                        updates.values().stream()
+                                .map(change -> change.instance().json()),
+                        deletions.values().stream()
+                                .map(change -> change.instance().json(EurekaInstance.DELETED))),
+                Applications.hash(known.values().stream()
+                        .flatMap(services -> Applications.instances(services).values().stream())),
                 deltaVersion);
     }
 
@@ -127,8 +143,9 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     }
 
     private void compare(String application) {
-        Map<String, EurekaInstance> now = Applications.instances(applications.of(application));
-        Map<String, EurekaInstance> before = known.getOrDefault(application, Map.of());
+        List<ResolvedService> services = applications.of(application);
+        Map<String, EurekaInstance> now = Applications.instances(services);
+        Map<String, EurekaInstance> before = Applications.instances(known.getOrDefault(application, List.of()));
         now.forEach((id, instance) -> {
             if (!instance.equals(before.get(id))) {
                 record(updates, new Key(application, id), instance);
@@ -142,14 +159,19 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         if (now.isEmpty()) {
             known.remove(application);
         } else {
-            known.put(application, now);
+            known.put(application, services);
         }
     }
 
     private void record(Map<Key, Change> changes, Key key, EurekaInstance instance) {
         updates.remove(key);
         deletions.remove(key);
-        changes.put(key, new Change(nanos.getAsLong(), instance));
+        changes.put(
+                key,
+                new Change(
+                        nanos.getAsLong(),
+                        instance.state().toBuilder().clearNode().build().toByteString(),
+                        instance.isProtected()));
         deltaVersion++;
     }
 

@@ -69,6 +69,12 @@ public final class MemoryBudget {
         return !last.isEmpty() && last.get(last.size() - 1).isFull();
     }
 
+    /** The unused part of the overall budget. */
+    public long spareBytes() {
+        List<MemoryUse> last = shares;
+        return last.isEmpty() ? 0 : maxBytes - last.get(last.size() - 1).heldBytes();
+    }
+
     /** Describes the budgets that are nearly full. */
     public List<String> problems() {
         return shares.stream()

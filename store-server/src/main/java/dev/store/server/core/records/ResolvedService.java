@@ -9,6 +9,9 @@ import java.util.List;
  * An immutable snapshot of a service at one revision, for protocol adapters. The protection threshold (Envoy's panic
  * threshold) is already applied to {@link #serving}.
  *
+ * <p>The lists may decode an instance each time it is read. Holding them is cheap, but a member may lack the memory to hold the
+ * elements of all services at once.
+ *
  * @param revision the revision of its last change
  * @param policy its policy, or the default if none was set
  * @param protectPercent the percentage of healthy instances below which the service is protected
@@ -25,11 +28,6 @@ public record ResolvedService(
         boolean isProtected,
         List<InstanceState> instances,
         List<InstanceState> serving) {
-    public ResolvedService {
-        instances = List.copyOf(instances);
-        serving = List.copyOf(serving);
-    }
-
     /**
      * The instances for a client that requests no version: all serving instances, or those of the policy's default
      * version.

@@ -8,6 +8,7 @@ public final class ViewMemory {
     private final String of;
     private final long maxBytes;
     private volatile long heldBytes;
+    private volatile long spareBytes;
 
     /**
      * @param of what the memory is used for, as a plural noun
@@ -40,6 +41,16 @@ public final class ViewMemory {
     /** Sets the usage. The view calls this after each change. */
     public void setHeldBytes(long bytes) {
         heldBytes = bytes;
+    }
+
+    /** Sets how much of the member's overall budget is unused. */
+    public void setSpareBytes(long bytes) {
+        spareBytes = bytes;
+    }
+
+    /** The room for a cache that gives way to records and calls. Only the service view has one. */
+    public long cacheBytes() {
+        return Math.max(maxBytes / 10, spareBytes);
     }
 
     boolean isFull() {

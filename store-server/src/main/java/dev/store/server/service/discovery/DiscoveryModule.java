@@ -81,6 +81,7 @@ public final class DiscoveryModule implements ServerModule {
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
         context.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
+        threads.every(Duration.ofSeconds(1), "instance cache", () -> view.trimCache(System.nanoTime()));
         ChecksSettings checks = context.settings().checks();
         if (checks.enabled()) {
             CheckProber prober = new CheckProber(checks.allowed(), threads.eventLoops(), names);

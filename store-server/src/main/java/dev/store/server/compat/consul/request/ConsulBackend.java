@@ -26,6 +26,7 @@ import dev.store.raft.lease.LeaseState;
 import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.core.auth.VisibleLeases;
+import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.FeatureLevelCheck;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives Consul's route handlers direct access to this member's state: the caller's permissions, and the local services,
@@ -230,19 +232,24 @@ public final class ConsulBackend {
     /**
      * The matching instances of the named services in this member's view, which has reached at least the given
      * revision.
+     *
+     * @param wanted null for all instances, which are then not decoded until they are read
      */
     ServiceReads.Result find(
-            String namespace, long revision, Collection<String> names, Predicate<InstanceState> wanted) {
-        List<InstanceState> instances = new ArrayList<>();
+            String namespace, long revision, Collection<String> names, @Nullable Predicate<InstanceState> wanted) {
+        List<List<InstanceState>> instances = new ArrayList<>();
         long index = 0;
         for (String name : names) {
             ResolvedService service = services.service(namespace, name);
             if (service != null) {
-                service.instances().stream().filter(wanted).forEach(instances::add);
+                instances.add(
+                        wanted == null
+                                ? service.instances()
+                                : service.instances().stream().filter(wanted).toList());
                 index = Math.max(index, service.revision());
             }
         }
-        return new ServiceReads.Result(instances, List.of(), index, Math.max(revision, index));
+        return new ServiceReads.Result(new ConcatenatedList<>(instances), List.of(), index, Math.max(revision, index));
     }
 
     /** The members of the cluster as the instances of {@link #MEMBERS}, at their Raft addresses. Only the default namespace has them. */

@@ -11,6 +11,7 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.compat.consul.model.ConsulInstanceJson;
 import dev.store.server.compat.consul.model.ServiceDefinitionTranslator;
+import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.PermissionChecks;
 import dev.store.server.core.records.ResolvedService;
@@ -18,13 +19,13 @@ import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Reads services for the Consul routes, and watches them for blocking queries. */
 public final class ServiceReads {
@@ -101,7 +102,7 @@ public final class ServiceReads {
                                 request.backend().services().spellings(permissions.namespace(), service).stream()
                                         .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
                                         .toList(),
-                                state -> true);
+                                null);
                 all = service.equalsIgnoreCase(ConsulBackend.MEMBERS) ? withMembers(request, all) : all;
                 LargeHttpResponses.need(request.context(), all.estimatedBytes());
                 return all;
@@ -110,8 +111,8 @@ public final class ServiceReads {
     }
 
     private static Result withMembers(ConsulRequest request, Result found) {
-        List<InstanceState> instances = new ArrayList<>(found.instances);
-        instances.addAll(request.backend().members(ConsulBackend.namespace(request)));
+        List<InstanceState> instances = new ConcatenatedList<>(
+                List.of(found.instances, request.backend().members(ConsulBackend.namespace(request))));
         ResolvedService nodes = request.backend().services().nodes(ConsulBackend.namespace(request));
         long index = Math.max(found.index, nodes == null ? 0 : nodes.revision());
         return new Result(
@@ -161,21 +162,20 @@ public final class ServiceReads {
     public static CompletableFuture<Result> all(ConsulRequest request, ReadOptions read) {
         return request.backend()
                 .requireAllServices(request)
-                .thenCompose(permissions -> gather(request, read, permissions, state -> true, true));
+                .thenCompose(permissions -> gather(request, read, permissions, null));
     }
 
     /** The instances that match a predicate, which must select only those that the caller may read. */
     public static CompletableFuture<Result> some(
             ConsulRequest request, ReadOptions read, ConsulPermissions permissions, Predicate<InstanceState> wanted) {
-        return gather(request, read, permissions, wanted, false);
+        return gather(request, read, permissions, wanted);
     }
 
     private static CompletableFuture<Result> gather(
             ConsulRequest request,
             ReadOptions read,
             ConsulPermissions permissions,
-            Predicate<InstanceState> wanted,
-            boolean whole) {
+            @Nullable Predicate<InstanceState> wanted) {
         ConsulBackend backend = request.backend();
         String namespace = permissions.namespace();
         return backend.awaitFresh(request, read)
@@ -184,7 +184,7 @@ public final class ServiceReads {
                         () -> CompletableFuture.completedFuture(revision).thenApply(reached -> {
                             Result services = backend.find(
                                     namespace, reached, backend.services().names(namespace), wanted);
-                            Result found = whole ? withMembers(request, services) : services;
+                            Result found = wanted == null ? withMembers(request, services) : services;
                             LargeHttpResponses.need(request.context(), found.estimatedBytes());
                             return found;
                         })));

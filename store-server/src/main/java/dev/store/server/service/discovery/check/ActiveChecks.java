@@ -5,6 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
 import dev.store.raft.Caller;
 import dev.store.raft.MemberClients;
 import dev.store.raft.Replica;
@@ -97,23 +98,22 @@ public final class ActiveChecks {
         ServiceView view = registry.view();
         for (String namespace : view.namespaces()) {
             for (ServiceSnapshot service : view.servicesAndNodes(namespace)) {
-                for (LiveInstance live : service.instances()) {
-                    for (Check check : live.instance().getChecksList()) {
-                        if (ActiveCheck.isActive(check)) {
-                            CheckId id = new CheckId(namespace, live.key(), check.getName());
-                            all.put(
-                                    id,
-                                    new ActiveCheck(
-                                            id,
-                                            live.instance(),
-                                            check,
-                                            live.state().getCreateRevision()));
-                        }
-                    }
+                if (service.hasActiveChecks()) {
+                    service.instances().forEach(live -> addChecks(namespace, live, all));
                 }
             }
         }
         return all;
+    }
+
+    private static void addChecks(String namespace, LiveInstance live, Map<CheckId, ActiveCheck> all) {
+        Instance probed = live.probed();
+        if (probed != null) {
+            for (Check check : probed.getChecksList()) {
+                CheckId id = new CheckId(namespace, live.key(), check.getName());
+                all.put(id, new ActiveCheck(id, probed, check, live.createRevision()));
+            }
+        }
     }
 
     /** Polls the other members for reachability. The responses take effect in the next run. */

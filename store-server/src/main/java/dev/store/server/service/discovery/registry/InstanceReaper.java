@@ -3,7 +3,6 @@ package dev.store.server.service.discovery.registry;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
-import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.MemberRole;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -135,20 +134,14 @@ public final class InstanceReaper {
      */
     private static Map<Outage, Long> outages(String namespace, LiveInstance live) {
         Map<Outage, Long> outages = new HashMap<>();
-        InstanceState state = live.state();
         if (live.criticalRevision() != 0) {
-            boolean heartbeatExpired = !live.instance().hasDeregisterAfterMs() && heartbeatExpired(live);
+            boolean heartbeatExpired = !live.hasDeregisterAfter() && heartbeatExpired(live);
             outages.put(
                     new Outage(
-                            namespace,
-                            live.key(),
-                            "",
-                            live.criticalRevision(),
-                            state.getModRevision(),
-                            heartbeatExpired),
+                            namespace, live.key(), "", live.criticalRevision(), live.modRevision(), heartbeatExpired),
                     removedAfterMs(live));
         }
-        for (Check check : live.instance().getChecksList()) {
+        for (Check check : live.checkDefinitions()) {
             CheckState result = CheckStates.find(live, check.getName());
             if (check.getDeregisterAfterMs() > 0 && result.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL) {
                 outages.put(
@@ -157,7 +150,7 @@ public final class InstanceReaper {
                                 live.key(),
                                 check.getName(),
                                 result.getSinceMs(),
-                                state.getCreateRevision(),
+                                live.createRevision(),
                                 false),
                         check.getDeregisterAfterMs());
             }
@@ -167,7 +160,7 @@ public final class InstanceReaper {
 
     /** How long an instance may be critical before it is removed; 0 means forever. */
     static long removedAfterMs(LiveInstance live) {
-        if (live.instance().hasDeregisterAfterMs()) {
+        if (live.hasDeregisterAfter()) {
             return live.instance().getDeregisterAfterMs();
         }
         // An instance that still sends heartbeats would just register again, and lose its check results each time.
@@ -180,8 +173,8 @@ public final class InstanceReaper {
 
     private void remove(Outage outage, LiveInstance live) {
         InstanceKey key = live.key();
-        RecordCommand command = RecordCommand.by(JOB.in(outage.namespace))
-                .whenModifiedAt(key.instanceRecord(), live.state().getModRevision());
+        RecordCommand command =
+                RecordCommand.by(JOB.in(outage.namespace)).whenModifiedAt(key.instanceRecord(), live.modRevision());
         if (outage.check.isEmpty() && heartbeatExpired(live)) {
             command.whenMissing(key.heartbeatRecord());
         } else {
@@ -230,7 +223,7 @@ public final class InstanceReaper {
         RecordCommand command = RecordCommand.by(JOB.in(namespace));
         for (LiveInstance live : batch) {
             InstanceKey key = live.key();
-            command.whenModifiedAt(key.instanceRecord(), live.state().getModRevision());
+            command.whenModifiedAt(key.instanceRecord(), live.modRevision());
             if (live.heartbeatExpiryUnrecorded()) {
                 command.whenMissing(key.heartbeatRecord())
                         .put(

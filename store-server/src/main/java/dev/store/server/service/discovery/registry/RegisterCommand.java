@@ -76,7 +76,7 @@ final class RegisterCommand {
 
     /** The revision at which the current instance was last written; 0 if there is none. */
     long presentRevision() {
-        return present == null ? 0 : present.state().getModRevision();
+        return present == null ? 0 : present.modRevision();
     }
 
     /** The lease of the current instance's heartbeat; 0 if it has none. */
@@ -111,11 +111,10 @@ final class RegisterCommand {
     Command build() {
         RecordCommand command = RecordCommand.by(caller);
         if (isConditional()) {
-            command.whenModifiedAt(
-                    key.instanceRecord(), same == null ? 0 : same.state().getModRevision());
+            command.whenModifiedAt(key.instanceRecord(), same == null ? 0 : same.modRevision());
         }
         for (LiveInstance other : replaced) {
-            command.whenModifiedAt(other.key().instanceRecord(), other.state().getModRevision());
+            command.whenModifiedAt(other.key().instanceRecord(), other.modRevision());
             other.leases().forEach(command::revoke);
             ServiceRegistry.deleteRecords(command, other.key());
         }

@@ -162,7 +162,7 @@ public final class ServiceRegistry {
     private CompletableFuture<CommandResult> deregister(
             Caller caller, InstanceKey key, String registration, int number) {
         LiveInstance live = view.find(caller.namespace(), key);
-        long revision = live == null ? 0 : live.state().getModRevision();
+        long revision = live == null ? 0 : live.modRevision();
         boolean own = live != null && live.belongsTo(registration);
         RecordCommand command = removal(caller, key, live).whenModifiedAt(key.instanceRecord(), revision);
         if (!own) {
@@ -214,7 +214,7 @@ public final class ServiceRegistry {
                     Instance changed = changed(live.instance(), change);
                     InstanceRequests.instance(changed);
                     return Optional.of(RecordCommand.by(caller)
-                            .whenModifiedAt(key.instanceRecord(), live.state().getModRevision())
+                            .whenModifiedAt(key.instanceRecord(), live.modRevision())
                             .put(key.instanceRecord(), record(caller, changed, live.registration()))
                             .build());
                 })
@@ -297,7 +297,7 @@ public final class ServiceRegistry {
         ByteString record = live.key().checkRecord(check);
         RecordCommand command = RecordCommand.by(caller)
                 // A result for the previous instance must not be applied to its replacement.
-                .whenModifiedAt(live.key().instanceRecord(), live.state().getModRevision())
+                .whenModifiedAt(live.key().instanceRecord(), live.modRevision())
                 .whenModifiedAt(record, written);
         if (ttlMs == 0) {
             command.put(record, value);

@@ -9,7 +9,7 @@ import dev.store.api.v1.Port;
  * An active health check: an HTTP, TCP or gRPC probe that a member runs.
  *
  * @param id identifies the check
- * @param instance the instance to probe
+ * @param instance the address and ports of the instance to probe
  * @param check the definition of the check
  * @param createRevision the revision at which the instance was registered
  */

@@ -5,7 +5,6 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -18,10 +17,6 @@ import java.util.List;
 public record InstanceKey(String service, String node, String id) implements Comparable<InstanceKey> {
     /** Name of the check that every ephemeral instance has. */
     public static final String HEARTBEAT = "heartbeat";
-
-    private static final Comparator<InstanceKey> ORDER = Comparator.comparing(InstanceKey::service)
-            .thenComparing(InstanceKey::node)
-            .thenComparing(InstanceKey::id);
 
     public static InstanceKey of(Instance instance) {
         return new InstanceKey(instance.getService(), instance.getNode(), instance.getId());
@@ -77,7 +72,9 @@ public record InstanceKey(String service, String node, String id) implements Com
 
     @Override
     public int compareTo(InstanceKey other) {
-        return ORDER.compare(this, other);
+        int order = service.compareTo(other.service);
+        order = order == 0 ? node.compareTo(other.node) : order;
+        return order == 0 ? id.compareTo(other.id) : order;
     }
 
     @Override

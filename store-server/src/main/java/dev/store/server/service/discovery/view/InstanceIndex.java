@@ -1,9 +1,9 @@
 package dev.store.server.service.discovery.view;
 
 import dev.store.api.v1.Check;
-import dev.store.api.v1.Instance;
 import dev.store.server.core.records.Instances;
 import dev.store.server.service.discovery.request.InstanceKey;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +34,17 @@ public final class InstanceIndex {
 
     private static final InstanceKey LOWEST = new InstanceKey("", "", "");
 
-    private record Entry(By by, String name, InstanceKey key) {}
+    private record Entry(By by, String name, InstanceKey key) {
+        boolean isPartOfKey() {
+            return by == By.ID || (by == By.HOST && name.equals(key.node()));
+        }
+    }
+
+    // If the indexed name is part of the key, the key itself is the entry, which saves two objects for most instances.
+    private final NavigableSet<InstanceKey> byId =
+            new ConcurrentSkipListSet<>(Comparator.comparing(InstanceKey::id).thenComparing(Comparator.naturalOrder()));
+    private final NavigableSet<InstanceKey> byNode = new ConcurrentSkipListSet<>(
+            Comparator.comparing(InstanceKey::node).thenComparing(Comparator.naturalOrder()));
 
     private final NavigableSet<Entry> entries = new ConcurrentSkipListSet<>(
             Comparator.comparing(Entry::by).thenComparing(Entry::name).thenComparing(Entry::key));
@@ -44,9 +54,29 @@ public final class InstanceIndex {
 
     /** Updates the indexes for a changed instance. Null means that the instance is not registered. */
     void replace(@Nullable LiveInstance before, @Nullable LiveInstance after) {
-        Set<Entry> kept = entries(after);
-        entries.addAll(kept);
-        entries(before).stream().filter(entry -> !kept.contains(entry)).forEach(entries::remove);
+        Set<Entry> old = entries(before);
+        for (Entry entry : entries(after)) {
+            if (!old.remove(entry)) {
+                set(entry, true);
+            }
+        }
+        old.forEach(entry -> set(entry, false));
+    }
+
+    private void set(Entry entry, boolean present) {
+        if (entry.isPartOfKey()) {
+            set(entry.by == By.ID ? byId : byNode, entry.key, present);
+        } else {
+            set(entries, entry, present);
+        }
+    }
+
+    private static <T> void set(Set<T> index, T element, boolean present) {
+        if (present) {
+            index.add(element);
+        } else {
+            index.remove(element);
+        }
     }
 
     private static Set<Entry> entries(@Nullable LiveInstance live) {
@@ -54,23 +84,41 @@ public final class InstanceIndex {
         if (live == null) {
             return found;
         }
-        Instance instance = live.instance();
-        if (instance.getChecksList().stream().anyMatch(Check::hasAlias)) {
-            found.add(new Entry(By.ALIAS, "", live.key()));
+        InstanceKey key = live.key();
+        List<Check> checks = live.hasChecks() ? live.peek().registered().getChecksList() : List.of();
+        if (checks.stream().anyMatch(Check::hasAlias)) {
+            found.add(new Entry(By.ALIAS, "", key));
         }
-        if (!Instances.isNode(instance)) {
-            found.add(new Entry(By.ID, instance.getId(), live.key()));
-            found.add(new Entry(By.HOST, Instances.host(instance).toLowerCase(Locale.ROOT), live.key()));
-            instance.getChecksList().forEach(check -> found.add(new Entry(By.CHECK, check.getName(), live.key())));
+        if (!key.service().equals(Instances.NODES)) {
+            found.add(new Entry(By.ID, key.id(), key));
+            found.add(new Entry(By.HOST, live.host().toLowerCase(Locale.ROOT), key));
+            checks.forEach(check -> found.add(new Entry(By.CHECK, check.getName(), key)));
         }
         return found;
     }
 
+    /** Estimates the heap usage of an instance's entries under names that are not part of its key. */
+    static long extraBytes(LiveInstance live) {
+        long bytes = 0;
+        for (Entry entry : entries(live)) {
+            bytes += entry.isPartOfKey() ? 0 : 100 + entry.name.length();
+        }
+        return bytes;
+    }
+
+    /** The instances under a name, sorted by key. */
     List<InstanceKey> find(By by, String name) {
-        String wanted = by == By.HOST ? name.toLowerCase(Locale.ROOT) : name;
-        return entries.subSet(new Entry(by, wanted, LOWEST), new Entry(by, wanted + '\0', LOWEST)).stream()
-                .map(Entry::key)
-                .toList();
+        String from = by == By.HOST ? name.toLowerCase(Locale.ROOT) : name;
+        String to = from + '\0';
+        List<InstanceKey> found = new ArrayList<>();
+        if (by == By.ID) {
+            found.addAll(byId.subSet(new InstanceKey("", "", from), new InstanceKey("", "", to)));
+        } else if (by == By.HOST) {
+            found.addAll(byNode.subSet(new InstanceKey("", from, ""), new InstanceKey("", to, "")));
+        }
+        entries.subSet(new Entry(by, from, LOWEST), new Entry(by, to, LOWEST)).forEach(entry -> found.add(entry.key));
+        found.sort(Comparator.naturalOrder());
+        return found;
     }
 
     /** Records that a service was added or deleted. */

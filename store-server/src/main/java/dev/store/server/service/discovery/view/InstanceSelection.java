@@ -56,12 +56,18 @@ public record InstanceSelection(List<LiveInstance> instances, boolean local, boo
             statuses = EnumSet.noneOf(HealthStatus.class);
             statuses.addAll(request.getStatusesList());
         }
+        // Only these filters need the decoded instance.
+        boolean byAttributes = !version.isEmpty()
+                || !request.getZone().isEmpty()
+                || !request.getRegion().isEmpty()
+                || request.getTagsCount() > 0
+                || request.getMetadataCount() > 0;
         for (LiveInstance live : service.instances()) {
             boolean wanted = (request.getEvery()
                             || statuses.contains(live.status())
                             || (service.isProtected() && !live.neverHealthy()))
                     && (request.getEvery() || request.getDraining() || !live.draining());
-            if (wanted && fits(live.instance(), request, version)) {
+            if (wanted && (!byAttributes || fits(live.instance(), request, version))) {
                 fitting.add(live);
             }
         }

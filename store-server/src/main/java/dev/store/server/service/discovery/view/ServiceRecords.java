@@ -2,29 +2,42 @@ package dev.store.server.service.discovery.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.ServiceSummary;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CheckRecord;
-import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.ServiceRecord;
 import dev.store.server.core.records.Instances;
 import dev.store.server.service.discovery.request.InstanceKey;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable records of one service and its instances. Used only by the view thread. */
 final class ServiceRecords {
-    private static final int SIZE_BYTES = 600;
+    /** This object, its snapshot with the summary, and their entries in the view's maps. */
+    private static final int SIZE_BYTES = 480;
+
+    private static final LiveInstance[] NO_INSTANCES = {};
 
     private final String name;
-    private final InstanceInterner interner;
-    private final NavigableMap<InstanceKey, InstanceRecords> instances = new TreeMap<>();
-    private @Nullable ServiceRecords before;
+    private final CacheBudget cache;
+    private final HealthCounts counts = new HealthCounts();
+
+    /** The instances of the last snapshot, sorted by key. The snapshot shares the array, so it is replaced and never changed. */
+    private LiveInstance[] instances = NO_INSTANCES;
+
+    /** The records that changed since the last snapshot, and those of instances that are not registered; null if there are none. */
+    private @Nullable NavigableMap<InstanceKey, InstanceRecords> pending;
+
+    /** The instances before a reload. Unchanged ones are reused, so that a reload does not need twice the memory. */
+    private LiveInstance[] beforeReload;
+
     private @Nullable ServiceRecord service;
     private boolean wasProtected;
     private long lastChange;
@@ -33,27 +46,21 @@ final class ServiceRecords {
     /**
      * Creates an empty set of records.
      *
-     * @param before the records that are being replaced by a reload, if any. Unchanged registrations are shared with
-     *     them, so that a reload does not need twice the memory.
+     * @param before the records that are being replaced by a reload, if any
      */
-    ServiceRecords(String name, InstanceInterner interner, @Nullable ServiceRecords before) {
-        this.name = name;
-        this.interner = interner;
-        this.before = before;
+    ServiceRecords(String name, CacheBudget cache, @Nullable ServiceRecords before) {
+        this.name = before == null ? name : before.name;
+        this.cache = cache;
+        this.beforeReload = before == null ? NO_INSTANCES : before.instances;
     }
 
     String name() {
         return name;
     }
 
-    /** Releases the previous records after a reload has finished. */
-    void loaded() {
-        before = null;
-    }
-
-    /** Estimates the heap usage. */
+    /** Estimates the heap usage. Changes of instances count from the next snapshot. */
     long sizeBytes() {
-        return service == null && instances.isEmpty() ? 0 : SIZE_BYTES + instanceBytes;
+        return service == null && instances.length == 0 ? 0 : SIZE_BYTES + instanceBytes + name.length();
     }
 
     void apply(RecordKind kind, ByteString key, @Nullable KeyRecord current, long revision, long atMs) {
@@ -64,11 +71,12 @@ final class ServiceRecords {
                 return;
             }
             InstanceKey instance = InstanceKey.of(key);
-            InstanceRecords known = instances.get(instance);
-            InstanceRecords of = known == null ? new InstanceRecords(instance) : known;
-            instanceBytes -= known == null ? 0 : of.sizeBytes();
+            LiveInstance earlier = find(beforeReload, instance);
+            // All keys share the name of the service.
+            InstanceRecords of =
+                    open(earlier == null ? new InstanceKey(name, instance.node(), instance.id()) : earlier.key());
             switch (kind) {
-                case INSTANCE -> of.applyDefinition(current == null ? null : definition(of.key(), current), current);
+                case INSTANCE -> of.applyDefinition(current);
                 case HEARTBEAT -> of.applyHeartbeat(current, atMs);
                 default -> {
                     String check = RecordKey.parts(key, 4).get(3);
@@ -79,66 +87,104 @@ final class ServiceRecords {
                     }
                 }
             }
-            if (of.isEmpty()) {
-                instances.remove(instance);
-            } else {
-                instances.put(instance, of);
-                instanceBytes += of.sizeBytes();
+            if (earlier != null) {
+                of.shareDefinition(earlier);
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("record of service " + name + " cannot be parsed: " + kind, e);
         }
     }
 
-    /** The instances that have a record of any kind. */
-    Set<InstanceKey> keys() {
-        return instances.keySet();
+    /** Makes the next snapshot rebuild an instance, because its node has changed at this revision. */
+    void nodeChanged(InstanceKey key, long revision) {
+        open(key);
+        lastChange = Math.max(lastChange, revision);
+    }
+
+    private InstanceRecords open(InstanceKey key) {
+        if (pending == null) {
+            pending = new TreeMap<>();
+        }
+        return pending.computeIfAbsent(key, absent -> {
+            LiveInstance live = find(instances, key);
+            return live == null ? new InstanceRecords(key) : new InstanceRecords(live);
+        });
+    }
+
+    private static @Nullable LiveInstance find(LiveInstance[] sorted, InstanceKey key) {
+        int index = ServiceSnapshot.indexOf(Arrays.asList(sorted), key);
+        return index < 0 ? null : sorted[index];
     }
 
     /**
-     * Gives an instance the current state of its node.
+     * Builds a snapshot; null if the service has neither a record nor instances.
      *
      * @param nodes the records of all nodes; null if there are none
-     * @param revision the revision of the change that requires this
      */
-    void attachNode(InstanceKey key, @Nullable ServiceSnapshot nodes, long revision) {
-        InstanceRecords records = instances.get(key);
-        String host = records == null ? null : records.host();
-        if (records == null || host == null) {
-            return;
-        }
-        LiveInstance node = nodes == null ? null : nodes.find(InstanceKey.of(Instances.nodeRef(host)));
-        records.setNode(node);
-        lastChange = Math.max(lastChange, revision);
-        if (node != null) {
-            lastChange = Math.max(lastChange, node.state().getModRevision());
-            node.checks().forEach(check -> lastChange = Math.max(lastChange, check.getModRevision()));
-        }
-    }
-
-    private InstanceRecord definition(InstanceKey key, KeyRecord current) throws InvalidProtocolBufferException {
-        InstanceRecords shown = before == null ? null : before.instances.get(key);
-        InstanceRecord same = shown == null ? null : shown.definitionAt(current.modRevision());
-        return same == null ? interner.of(key, InstanceRecord.parseFrom(current.value())) : same;
-    }
-
-    /** Builds a snapshot; null if the service has neither a record nor instances. */
     @Nullable
-    ServiceSnapshot snapshot(long revision) {
-        List<LiveInstance> live = new ArrayList<>(instances.size());
-        for (InstanceRecords records : instances.values()) {
-            LiveInstance instance = records.currentState(revision);
-            if (instance != null) {
-                live.add(instance);
-            }
+    ServiceSnapshot snapshot(long revision, @Nullable ServiceSnapshot nodes) {
+        beforeReload = NO_INSTANCES;
+        if (pending != null) {
+            merge(pending.values(), revision, name.equals(Instances.NODES) ? null : nodes);
+            pending = pending.isEmpty() ? null : pending;
         }
-        ServiceRecord known = service;
-        if (known == null && live.isEmpty()) {
+        if (service == null && instances.length == 0) {
             return null;
         }
-        ServiceSnapshot made = new ServiceSnapshot(
-                name, live, known != null && known.hasPolicy() ? known.getPolicy() : null, wasProtected, lastChange);
-        wasProtected = made.isProtected();
-        return made;
+        ServiceRecord known = service == null ? ServiceRecord.getDefaultInstance() : service;
+        ServiceSummary.Builder summary =
+                counts.summary(known.getPolicy(), wasProtected).setService(name).setLastChangeRevision(lastChange);
+        if (known.hasPolicy()) {
+            summary.setPolicy(known.getPolicy());
+        }
+        wasProtected = summary.getProtected();
+        return new ServiceSnapshot(
+                summary.build(),
+                Collections.unmodifiableList(Arrays.asList(instances)),
+                counts.hasActiveChecks(),
+                cache);
+    }
+
+    /** Moves changed records, in key order, into a new array. The instances between them are copied in blocks, and not visited. */
+    private void merge(Collection<InstanceRecords> changed, long revision, @Nullable ServiceSnapshot nodes) {
+        LiveInstance[] merged = new LiveInstance[instances.length + changed.size()];
+        int from = 0;
+        int size = 0;
+        for (Iterator<InstanceRecords> each = changed.iterator(); each.hasNext(); ) {
+            InstanceRecords records = each.next();
+            int index = ServiceSnapshot.indexOf(Arrays.asList(instances), records.key());
+            int block = (index < 0 ? -index - 1 : index) - from;
+            System.arraycopy(instances, from, merged, size, block);
+            from += block;
+            size += block;
+            LiveInstance built = records.build(revision, nodes, cache);
+            if (index >= 0) {
+                count(instances[from++], -1);
+                instances[index].evict();
+            }
+            if (built != null) {
+                merged[size++] = built;
+                count(built, 1);
+                includeLastChangeOf(built.details().node());
+            }
+            if (built != null || records.isEmpty()) {
+                each.remove();
+            }
+        }
+        System.arraycopy(instances, from, merged, size, instances.length - from);
+        size += instances.length - from;
+        instances = size == merged.length ? merged : Arrays.copyOf(merged, size);
+    }
+
+    private void count(LiveInstance instance, int change) {
+        counts.add(instance, change);
+        instanceBytes += change * instance.sizeBytes();
+    }
+
+    private void includeLastChangeOf(@Nullable LiveInstance node) {
+        if (node != null) {
+            lastChange = Math.max(lastChange, node.modRevision());
+            node.checks().forEach(check -> lastChange = Math.max(lastChange, check.getModRevision()));
+        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.store.server.service.discovery.view;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It also caches the encoded difference from the previous snapshot, which is what nearly all watchers need.
  */
 public final class ServiceSnapshot {
-    private final String name;
     private final List<LiveInstance> instances;
-    private final @Nullable ServicePolicy setPolicy;
+    private final boolean hasActiveChecks;
+    private final CacheBudget cache;
     private final ServiceSummary summary;
     private volatile @Nullable ByteString plainResponse;
     private volatile @Nullable SnapshotChange change;
@@ -28,54 +28,22 @@ public final class ServiceSnapshot {
     /**
      * Creates a snapshot.
      *
-     * @param instances sorted by node and id
-     * @param wasProtected whether the service was protected before
-     * @param lastChange the revision of the last change
+     * @param instances immutable, and sorted by node and id
      */
-    ServiceSnapshot(
-            String name,
-            List<LiveInstance> instances,
-            @Nullable ServicePolicy policy,
-            boolean wasProtected,
-            long lastChange) {
-        this.name = name;
-        this.instances = List.copyOf(instances);
-        this.setPolicy = policy;
-        this.summary = summarize(wasProtected, lastChange);
-    }
-
-    private ServiceSummary summarize(boolean wasProtected, long lastChange) {
-        int[] counts = new int[HealthStatus.HEALTH_STATUS_CRITICAL_VALUE + 1];
-        int draining = 0;
-        int serving = 0;
-        int healthy = 0;
-        for (LiveInstance instance : instances) {
-            counts[instance.status().getNumber()]++;
-            if (instance.draining()) {
-                draining++;
-            } else if (!instance.neverHealthy()) {
-                // Instances that are still starting have not failed, so scaling out does not trigger protection.
-                serving++;
-                healthy += instance.critical() ? 0 : 1;
-            }
-        }
-        ServiceSummary.Builder made = ServiceSummary.newBuilder()
-                .setService(name)
-                .setInstances(instances.size())
-                .setPassing(counts[HealthStatus.HEALTH_STATUS_PASSING_VALUE])
-                .setWarning(counts[HealthStatus.HEALTH_STATUS_WARNING_VALUE])
-                .setCritical(counts[HealthStatus.HEALTH_STATUS_CRITICAL_VALUE])
-                .setDraining(draining)
-                .setProtected(PanicThreshold.protects(wasProtected, healthy, serving, PanicThreshold.percent(policy())))
-                .setLastChangeRevision(lastChange);
-        if (setPolicy != null) {
-            made.setPolicy(setPolicy);
-        }
-        return made.build();
+    ServiceSnapshot(ServiceSummary summary, List<LiveInstance> instances, boolean hasActiveChecks, CacheBudget cache) {
+        this.summary = summary;
+        this.instances = instances;
+        this.hasActiveChecks = hasActiveChecks;
+        this.cache = cache;
     }
 
     public String name() {
-        return name;
+        return summary.getService();
+    }
+
+    /** Whether members probe one of its instances. */
+    public boolean hasActiveChecks() {
+        return hasActiveChecks;
     }
 
     public List<LiveInstance> instances() {
@@ -84,7 +52,7 @@ public final class ServiceSnapshot {
 
     /** The policy; the default one if none was set. */
     ServicePolicy policy() {
-        return setPolicy == null ? ServicePolicy.getDefaultInstance() : setPolicy;
+        return summary.getPolicy();
     }
 
     public ServiceSummary summary() {
@@ -101,13 +69,19 @@ public final class ServiceSnapshot {
 
     @Nullable
     LiveInstance find(InstanceKey key) {
+        int index = indexOf(instances, key);
+        return index < 0 ? null : instances.get(index);
+    }
+
+    /** A binary search in sorted instances, with the result of {@link java.util.Collections#binarySearch}. */
+    static int indexOf(List<LiveInstance> instances, InstanceKey key) {
         int low = 0;
         int high = instances.size() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
             int order = instances.get(middle).key().compareTo(key);
             if (order == 0) {
-                return instances.get(middle);
+                return middle;
             }
             if (order < 0) {
                 low = middle + 1;
@@ -115,7 +89,7 @@ public final class ServiceSnapshot {
                 high = middle - 1;
             }
         }
-        return null;
+        return -low - 1;
     }
 
     /** Whether an instance should get traffic. A query without filters returns exactly these instances. */
@@ -128,19 +102,30 @@ public final class ServiceSnapshot {
         ResolvedService made = known;
         if (made == null) {
             made = new ResolvedService(
-                    name,
+                    name(),
                     lastChange(),
                     policy(),
                     PanicThreshold.percent(policy()),
                     isProtected(),
-                    instances.stream().map(LiveInstance::state).toList(),
-                    instances.stream()
-                            .filter(this::isServing)
-                            .map(LiveInstance::state)
-                            .toList());
-            known = made;
+                    Lists.transform(instances, LiveInstance::state),
+                    Lists.transform(instances.stream().filter(this::isServing).toList(), LiveInstance::state));
+            if (cache.tryAcquire(knownBytes())) {
+                known = made;
+            }
         }
         return made;
+    }
+
+    private long knownBytes() {
+        return 150 + 4L * instances.size();
+    }
+
+    /** Drops what this snapshot has cached, but not what its instances have. */
+    void evict() {
+        ByteString response = plainResponse;
+        cache.release((known == null ? 0 : knownBytes()) + (response == null ? 0 : response.size()));
+        known = null;
+        plainResponse = null;
     }
 
     /** The fields that all responses about the service share, without header and instances. */
@@ -149,8 +134,8 @@ public final class ServiceSnapshot {
                 .setKnown(true)
                 .setProtected(isProtected())
                 .setLastChangeRevision(lastChange());
-        if (setPolicy != null) {
-            responseBuilder.setPolicy(setPolicy);
+        if (summary.hasPolicy()) {
+            responseBuilder.setPolicy(policy());
         }
         return responseBuilder;
     }
@@ -161,7 +146,9 @@ public final class ServiceSnapshot {
         if (bytes == null) {
             bytes = InstanceSelection.of(this, dev.store.api.v1.ResolveRequest.getDefaultInstance())
                     .encoded(this);
-            plainResponse = bytes;
+            if (cache.tryAcquire(bytes.size())) {
+                plainResponse = bytes;
+            }
         }
         return bytes;
     }

@@ -45,7 +45,7 @@ public final class ServiceView implements RecordView {
 
     private final List<ServiceDirectory.ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("services and their instances", 3);
-    private final InstanceInterner interner = new InstanceInterner();
+    private final CacheBudget cache = new CacheBudget(memory::cacheBytes);
     private long heldBytes;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
@@ -73,7 +73,10 @@ public final class ServiceView implements RecordView {
             } else if (snapshot == null) {
                 services.remove(name);
             } else {
-                services.put(name, snapshot);
+                services.put(snapshot.name(), snapshot);
+            }
+            if (before != null) {
+                before.evict();
             }
             index.service(name, snapshot != null);
             for (InstanceKey key : redefined) {
@@ -143,6 +146,20 @@ public final class ServiceView implements RecordView {
         return published.keySet();
     }
 
+    /** Keeps the cache of decoded instances within its budget. The timer calls it periodically. */
+    public void trimCache(long nowNanos) {
+        cache.clearIfDue(nowNanos, this::clearCache);
+    }
+
+    private void clearCache() {
+        for (String namespace : namespaces()) {
+            for (ServiceSnapshot service : servicesAndNodes(namespace)) {
+                service.evict();
+                service.instances().forEach(LiveInstance::evict);
+            }
+        }
+    }
+
     /** Reports the number of services, and of instances by status. */
     public void measure(MetricsCollector metrics) {
         long services = 0;
@@ -202,6 +219,8 @@ public final class ServiceView implements RecordView {
 
     @Override
     public void loading() {
+        // A reload needs the memory.
+        clearCache();
         loading = new HashMap<>();
     }
 
@@ -222,12 +241,12 @@ public final class ServiceView implements RecordView {
             services.values().stream()
                     .sorted(Comparator.comparing(service -> !service.name().equals(Instances.NODES)))
                     .forEach(service -> {
-                        service.loaded();
-                        if (visible.nodes != null) {
-                            service.keys().forEach(key -> service.attachNode(key, visible.nodes, 0));
-                        }
+                        ServiceSnapshot snapshot = service.snapshot(revision, visible.nodes);
                         heldBytes += service.sizeBytes();
-                        visible.set(service.name(), service.snapshot(revision), service.keys());
+                        if (snapshot != null) {
+                            visible.set(service.name(), snapshot, Set.of());
+                            snapshot.instances().forEach(live -> visible.index.replace(null, live));
+                        }
                     });
             fresh.put(namespace, visible);
         });
@@ -286,13 +305,14 @@ public final class ServiceView implements RecordView {
         Map<String, ServiceRecords> services = records.getOrDefault(namespace, Map.of());
         ServiceRecords service = services.get(name);
         if (service != null && !name.equals(Instances.NODES)) {
-            keys.forEach(key -> service.attachNode(key, visible.nodes, revision));
+            keys.forEach(key -> service.nodeChanged(key, revision));
         }
-        ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision);
+        heldBytes -= service == null ? 0 : service.sizeBytes();
+        ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision, visible.nodes);
+        heldBytes += service == null ? 0 : service.sizeBytes();
         visible.set(name, snapshot, keys);
         if (snapshot == null) {
             services.remove(name);
-            heldBytes -= service == null ? 0 : service.sizeBytes();
         }
     }
 
@@ -302,7 +322,7 @@ public final class ServiceView implements RecordView {
                         RecordKey.parts(key, 1).get(0),
                         name -> new ServiceRecords(
                                 name,
-                                interner,
+                                cache,
                                 records.getOrDefault(namespace, Map.of()).get(name)));
     }
 }

@@ -35,8 +35,8 @@ import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.network.TcpProxy;
 import dev.store.server.service.discovery.DiscoveryCalls;
-import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.view.LiveInstance;
+import dev.store.server.service.discovery.view.LiveInstances;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
@@ -324,15 +324,6 @@ class RegistrationTest {
     }
 
     private static LiveInstance live(Instance.Builder instance, long lease) {
-        return new LiveInstance(
-                InstanceKey.of(instance.build()),
-                "",
-                dev.store.api.v1.InstanceState.newBuilder()
-                        .setInstance(instance)
-                        .build(),
-                lease,
-                1,
-                false,
-                Map.of());
+        return LiveInstances.passing(instance.build(), lease);
     }
 }

@@ -1,15 +1,11 @@
 package dev.store.server.service.discovery.view;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
-import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ResolveRequest;
-import dev.store.server.service.discovery.request.InstanceKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -50,19 +46,9 @@ public class ResolveBenchmark {
                     .addTags(i % 2 == 0 ? "blue" : "green")
                     .putMetadata("tier", i % 4 == 0 ? "silver" : "gold")
                     .build();
-            instances.add(new LiveInstance(
-                    InstanceKey.of(instance),
-                    "",
-                    InstanceState.newBuilder()
-                            .setInstance(instance)
-                            .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
-                            .build(),
-                    0,
-                    0,
-                    false,
-                    Map.of()));
+            instances.add(LiveInstances.passing(instance, 0));
         }
-        return new ServiceSnapshot("payments", instances, null, false, 1);
+        return LiveInstances.snapshot("payments", instances);
     }
 
     private ByteString resolve(ResolveRequest request) {

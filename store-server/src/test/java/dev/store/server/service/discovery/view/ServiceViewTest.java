@@ -21,20 +21,27 @@ import dev.store.server.service.discovery.DiscoveryCalls;
 import dev.store.server.service.discovery.request.InstanceKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory view of services. */
 class ServiceViewTest {
-    private final ServiceView view = new ServiceView(new ServiceDirectory.ChangeListener() {
-        @Override
-        public void changed(String namespace, Set<String> services) {}
+    private final ServiceView view = newView();
 
-        @Override
-        public void replaced() {}
-    });
+    private static ServiceView newView() {
+        return new ServiceView(new ServiceDirectory.ChangeListener() {
+            @Override
+            public void changed(String namespace, Set<String> services) {}
+
+            @Override
+            public void replaced() {}
+        });
+    }
 
     private static Instance.Builder instance(String node) {
         return DiscoveryCalls.persistent("web", node, "1")
@@ -135,28 +142,76 @@ class ServiceViewTest {
         apply("a", stored(instance("a"), 1), 1);
         apply("b", stored(instance("b"), 2), 2);
         long before = view.memory().heldBytes();
-        Instance a = shown("a");
+        LiveInstance a = view.find("default", InstanceKey.of(key("a")));
 
         view.loading();
         view.load("default", RecordKind.INSTANCE, key("a"), stored(instance("a"), 1));
         view.load("default", RecordKind.INSTANCE, key("b"), stored(instance("b").setZone("b"), 3));
         view.loaded(3);
 
-        assertThat(shown("a")).isSameAs(a);
+        assertThat(view.find("default", InstanceKey.of(key("a")))).isSameAs(a);
         assertThat(shown("b").getZone()).isEqualTo("b");
         assertThat(view.memory().heldBytes()).isEqualTo(before);
     }
 
     @Test
-    void commonValuesAreInterned() {
-        apply("a", stored(instance("a"), 1), 1);
-        apply("b", stored(instance("b"), 2), 2);
+    void decodedInstancesAreCachedOnlyWhileThereIsRoom() {
+        CacheBudget cache = new CacheBudget(() -> 1);
+        ServiceRecords records = new ServiceRecords("web", cache, null);
+        records.apply(RecordKind.INSTANCE, key("a"), stored(instance("a"), 1), 1, 1);
+        records.apply(RecordKind.INSTANCE, key("b"), stored(instance("b"), 1), 1, 1);
+        List<LiveInstance> both =
+                Objects.requireNonNull(records.snapshot(1, null)).instances();
+        Instance a = both.get(0).instance();
+        Instance b = both.get(1).instance();
 
-        assertThat(shown("b")).isEqualTo(instance("b").build());
-        assertThat(shown("b").getVersion()).isSameAs(shown("a").getVersion());
-        assertThat(shown("b").getPorts(0)).isSameAs(shown("a").getPorts(0));
-        assertThat(shown("b").getMetadataMap().get("team"))
-                .isSameAs(shown("a").getMetadataMap().get("team"));
+        assertThat(both.get(0).instance()).isSameAs(a);
+        assertThat(both.get(1).instance()).isEqualTo(instance("b").build()).isNotSameAs(b);
+
+        cache.clearIfDue(0, () -> both.forEach(LiveInstance::evict));
+        b = both.get(1).instance();
+
+        assertThat(both.get(1).instance()).isSameAs(b);
+        assertThat(both.get(0).instance()).isEqualTo(a).isNotSameAs(a);
+    }
+
+    @Test
+    void changesLeadToTheSameInstancesCountsAndIndexesAsALoad() {
+        Random random = new Random(Long.getLong("store.seed", 46));
+        Map<String, KeyRecord> present = new TreeMap<>();
+        for (long revision = 1; revision <= 200; revision++) {
+            List<RecordChange> changes = new ArrayList<>();
+            for (int number : random.ints(4, 0, 12).distinct().toArray()) {
+                String node = "n" + number;
+                Instance.Builder instance = instance(node)
+                        .setDraining(random.nextBoolean())
+                        .setHost(random.nextBoolean() ? "" : "N1")
+                        .setTtlMs(random.nextInt(2));
+                KeyRecord record = random.nextInt(3) == 0 ? null : stored(instance, revision);
+                present.compute(node, (same, before) -> record);
+                changes.add(new RecordChange("default", RecordKind.INSTANCE, key(node), record, revision, 1, ""));
+            }
+            view.apply(revision, changes);
+            ServiceView loaded = newView();
+            present.forEach((node, record) -> loaded.load("default", RecordKind.INSTANCE, key(node), record));
+            loaded.loaded(revision);
+
+            assertThat(contents(view)).isEqualTo(contents(loaded));
+        }
+    }
+
+    private static List<Object> contents(ServiceView of) {
+        List<Object> contents = new ArrayList<>(List.of(of.memory().heldBytes()));
+        for (ServiceSnapshot service : of.services("default").values()) {
+            contents.add(service.summary().toBuilder()
+                    .clearLastChangeRevision()
+                    .clearProtected()
+                    .build());
+            contents.addAll(service.known().instances());
+        }
+        of.find("default", InstanceIndex.By.HOST, "n1").forEach(live -> contents.add(live.key()));
+        of.find("default", InstanceIndex.By.ID, "1").forEach(live -> contents.add(live.key()));
+        return contents;
     }
 
     @Test
