@@ -47,6 +47,7 @@
     </module>
     <module name="ParameterNumber">
       <property name="max" value="7"/>
+      <property name="ignoreOverriddenMethods" value="true"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
     </module>
     <module name="AvoidStarImport"/>

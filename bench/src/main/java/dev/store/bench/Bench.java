@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RunCommand.class,
+            FleetCommand.class,
             SummaryCommand.class,
             PairedCommand.class,
             CompareCommand.class,

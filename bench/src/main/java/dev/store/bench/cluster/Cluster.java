@@ -1,5 +1,6 @@
 package dev.store.bench.cluster;
 
+import dev.store.bench.load.ClientCredentials;
 import dev.store.harness.Await;
 import dev.store.harness.HarnessException;
 import dev.store.harness.Node;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A fresh cluster of real processes on loopback. Its temporary directory is deleted when it is closed. */
 public abstract class Cluster implements AutoCloseable {
@@ -30,6 +33,7 @@ public abstract class Cluster implements AutoCloseable {
     private final List<String> endpoints;
     private final List<PeerProcess> nodes = new ArrayList<>();
     private final Thread cleanup = new Thread(this::destroy, "bench-cluster-cleanup");
+    private volatile @Nullable Path keptLogs;
     private boolean destroyed;
 
     /** Creates the directory and picks {@code portsEach} free ports per node. The first is the client port. */
@@ -62,6 +66,31 @@ public abstract class Cluster implements AutoCloseable {
         return directory;
     }
 
+    /** Returns the credentials that may do everything. */
+    public ClientCredentials administrator() {
+        return ClientCredentials.NONE;
+    }
+
+    /** Appends the log of each node to a file in this directory whenever the nodes are stopped. */
+    public final void keepLogsIn(Path target) {
+        keptLogs = target;
+    }
+
+    private void saveLogs() {
+        Path target = keptLogs;
+        for (int node = 0; target != null && node < nodes.size(); node++) {
+            try {
+                Files.writeString(
+                        target.resolve(name(node) + ".log"),
+                        nodes.get(node).log(),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND);
+            } catch (IOException e) {
+                System.err.println("bench: cannot save the logs in " + target + ": " + e);
+            }
+        }
+    }
+
     /** Throws if a node has exited. */
     public final void checkAlive() {
         nodes.forEach(PeerProcess::requireRunning);
@@ -83,6 +112,7 @@ public abstract class Cluster implements AutoCloseable {
     /** Sends SIGTERM to all nodes and waits until they have exited. */
     public final void stop() {
         nodes.stream().map(node -> node.terminate(STOP)).toList().forEach(CompletableFuture::join);
+        saveLogs();
         nodes.clear();
     }
 
@@ -102,7 +132,12 @@ public abstract class Cluster implements AutoCloseable {
 
     /** Waits until each node knows the leader. */
     public final void awaitReady() {
-        IntStream.range(0, size())
+        awaitReady(size());
+    }
+
+    /** Waits until the first nodes know the leader. */
+    final void awaitReady(int count) {
+        IntStream.range(0, count)
                 .forEach(node -> await(() -> {
                     checkAlive();
                     return Optional.of(role(node)).filter(role -> role != Role.UNKNOWN);
@@ -130,6 +165,12 @@ public abstract class Cluster implements AutoCloseable {
     /** Returns the command line and environment of a node whose directory is {@code own}. */
     abstract NodeCommand command(int node, Path own) throws IOException;
 
+    /** Starts the nodes for the first time, and waits until the cluster is ready. */
+    void form() {
+        launch();
+        awaitReady();
+    }
+
     /** Asks a node for its current role. */
     abstract Role role(int node);
 
@@ -143,8 +184,7 @@ public abstract class Cluster implements AutoCloseable {
     /** Starts the nodes of a new cluster and waits until it is ready. Cleans up if that fails. */
     static <C extends Cluster> C started(C cluster) {
         try {
-            cluster.launch();
-            cluster.awaitReady();
+            cluster.form();
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
@@ -176,6 +216,7 @@ public abstract class Cluster implements AutoCloseable {
         }
         destroyed = true;
         nodes.forEach(PeerProcess::close);
+        saveLogs();
         Node.deleteTree(directory);
     }
 }

@@ -65,7 +65,7 @@ public final class EtcdCluster extends Cluster {
 
     @Override
     Role role(int node) {
-        return GrpcRoleProbe.query(endpoints().get(node), channel -> {
+        return GrpcRoleProbe.query(endpoints().get(node), administrator(), channel -> {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());

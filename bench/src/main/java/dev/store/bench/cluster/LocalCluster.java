@@ -3,11 +3,13 @@ package dev.store.bench.cluster;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
+import dev.store.bench.load.ClientCredentials;
 import dev.store.harness.Distribution;
 import dev.store.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +19,17 @@ import java.util.stream.IntStream;
 
 /** A cluster of Store nodes, started with {@code bin/store} as users start them. */
 public final class LocalCluster extends Cluster {
-    private final Path home;
+    private final Path program;
+    private final int voters;
+    private final boolean secure;
     private final String jvmOptions;
+    private ClientCredentials administrator = ClientCredentials.NONE;
 
-    private LocalCluster(Path home, int size, String jvmOptions) {
-        super(size, 2);
-        this.home = home;
+    private LocalCluster(Path program, int voters, int learners, boolean secure, String jvmOptions) {
+        super(voters + learners, 2);
+        this.program = program;
+        this.voters = voters;
+        this.secure = secure;
         this.jvmOptions = jvmOptions;
     }
 
@@ -34,7 +41,82 @@ public final class LocalCluster extends Cluster {
      * @param jvmOptions replaces the server's memory and collector flags; empty for its defaults
      */
     public static LocalCluster start(Path home, int size, String jvmOptions) {
-        return started(new LocalCluster(home, size, jvmOptions));
+        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, jvmOptions));
+    }
+
+    /**
+     * Starts a cluster with the default JVM options, and waits until each node knows the leader.
+     *
+     * @param layout the directory of an installation
+     * @param secure whether to require TLS and enforce access control
+     */
+    public static LocalCluster start(Path layout, int voters, int learners, boolean secure) {
+        return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, ""));
+    }
+
+    @Override
+    void form() {
+        if (secure) {
+            store("cert", "ca", "--dir", directory().toString());
+            for (int node = 0; node < size(); node++) {
+                store(
+                        "cert",
+                        "node",
+                        name(node),
+                        "--address",
+                        "127.0.0.1",
+                        "--dir",
+                        directory().toString());
+            }
+            administrator = new ClientCredentials(directory().resolve("ca.pem").toFile(), null, null, null);
+        }
+        launch();
+        awaitReady(voters);
+        for (int node = voters; node < size(); node++) {
+            store(
+                    "member",
+                    "add",
+                    name(node),
+                    "--client",
+                    endpoints().get(node),
+                    "--raft",
+                    "127.0.0.1:" + port(node, 1));
+        }
+        awaitReady();
+        if (secure) {
+            administrator = new ClientCredentials(administrator.caBundle(), null, null, createToken("administrator"));
+            store("access", "mode", "enforce");
+        }
+    }
+
+    @Override
+    public ClientCredentials administrator() {
+        return administrator;
+    }
+
+    /** Creates a token that has one role, and is named after it. */
+    public String createToken(String role) {
+        String output = store("token", "create", role, "--role", role);
+        // The other lines are sentences for the user.
+        return output.lines().filter(line -> line.matches("\\S+")).findFirst().orElseThrow();
+    }
+
+    /** Runs the {@code store} command as the administrator, and returns its output. */
+    public String store(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "STORE_CONFIG=" + directory().resolve("contexts.yaml"),
+                "STORE_TIMEOUT=60s",
+                "STORE_ENDPOINTS=" + String.join(",", endpoints().subList(0, voters))));
+        if (administrator.caBundle() != null) {
+            command.add("STORE_CA=" + administrator.caBundle());
+        }
+        if (administrator.token() != null) {
+            command.add("STORE_TOKEN=" + administrator.token());
+        }
+        command.add(program.toString());
+        command.addAll(List.of(arguments));
+        return Shell.run(command);
     }
 
     /** Creates the class archive of a checkout. Otherwise one node would do so, and the others would run without it. */
@@ -44,7 +126,7 @@ public final class LocalCluster extends Cluster {
 
     @Override
     NodeCommand command(int node, Path own) throws IOException {
-        String members = IntStream.range(0, size())
+        String members = IntStream.range(0, node < voters ? voters : 0)
                 .mapToObj(i ->
                         name(i) + "=127.0.0.1:" + port(i, 1) + "/" + endpoints().get(i))
                 .collect(Collectors.joining(","));
@@ -60,7 +142,18 @@ public final class LocalCluster extends Cluster {
                   listen: ""
                 cluster:
                   members: "%s"
-                """.formatted(name(node), own.resolve("data"), endpoints().get(node), port(node, 1), members);
+                  join: %s
+                """.formatted(
+                        name(node), own.resolve("data"), endpoints().get(node), port(node, 1), members, node >= voters);
+        if (secure) {
+            yaml += """
+                    tls:
+                      mode: require
+                      certificate: "%1$s/%2$s.pem"
+                      key: "%1$s/%2$s-key.pem"
+                      authorities: "%1$s/ca.pem"
+                    """.formatted(directory(), name(node));
+        }
         Path config = Files.writeString(own.resolve("store.yaml"), yaml);
         Map<String, String> environment = new HashMap<>();
         if (!jvmOptions.isEmpty()) {
@@ -69,14 +162,12 @@ public final class LocalCluster extends Cluster {
         if (System.getenv("JAVA_HOME") == null) {
             environment.put("JAVA_HOME", System.getProperty("java.home"));
         }
-        return new NodeCommand(
-                List.of(new Distribution(home).command().toString(), "server", "--config", config.toString()),
-                environment);
+        return new NodeCommand(List.of(program.toString(), "server", "--config", config.toString()), environment);
     }
 
     @Override
     Role role(int node) {
-        return GrpcRoleProbe.query(endpoints().get(node), channel -> {
+        return GrpcRoleProbe.query(endpoints().get(node), administrator(), channel -> {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());

@@ -8,9 +8,9 @@ import java.util.Locale;
  *
  * @param median the middle value, or the mean of the two middle values
  */
-record MedianRange(double median, double min, double max) {
+public record MedianRange(double median, double min, double max) {
     /** Summarizes a non-empty list. */
-    static MedianRange of(List<Double> numbers) {
+    public static MedianRange of(List<Double> numbers) {
         if (numbers.isEmpty()) {
             throw new IllegalArgumentException("no numbers (expected: at least one)");
         }
@@ -28,7 +28,7 @@ record MedianRange(double median, double min, double max) {
     }
 
     /** Formats a number with about three significant digits. */
-    static String shorten(double number) {
+    public static String shorten(double number) {
         if (number >= 100) {
             return String.format(Locale.ROOT, "%,.0f", number);
         }

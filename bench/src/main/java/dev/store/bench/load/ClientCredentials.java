@@ -48,7 +48,8 @@ public record ClientCredentials(
         }
     }
 
-    void apply(NettyChannelBuilder channel) {
+    /** Configures a channel with these settings. */
+    public void apply(NettyChannelBuilder channel) {
         if (caBundle == null) {
             channel.usePlaintext();
         } else {

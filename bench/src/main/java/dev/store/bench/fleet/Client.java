@@ -1,0 +1,264 @@
+package dev.store.bench.fleet;
+
+import com.google.protobuf.MessageLite;
+import dev.store.api.client.Backoff;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one application. For every system, it selects members and retries calls as Store's Java client does: it
+ * stays with a member until a call fails there, avoids that member for a growing time, and chooses another at random.
+ */
+final class Client implements Call.Factory {
+    private static final Backoff PENALTY = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final Backoff RETRY = Backoff.of(Duration.ofMillis(25), Duration.ofMillis(500));
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Generator generator;
+    private final String address;
+    private final @Nullable String token;
+    private final List<Member> members;
+    private Member current;
+    private long revision;
+    private @Nullable StoreException lastError;
+    private boolean closed;
+
+    private static final class Member {
+        private final int number;
+        private @Nullable GrpcConnection grpc;
+        private @Nullable HttpConnection http;
+        private int failures;
+        private long avoidUntilNanos = System.nanoTime();
+
+        Member(int number) {
+            this.number = number;
+        }
+
+        boolean isAvoided() {
+            return failures > 0 && avoidUntilNanos - System.nanoTime() > 0;
+        }
+    }
+
+    /**
+     * @param address the loopback address that its connections come from
+     * @param first the number of the member to start with, modulo the number of members
+     */
+    Client(Generator generator, String address, int first, @Nullable String token) {
+        this.generator = generator;
+        this.address = address;
+        this.token = token;
+        members = IntStream.range(0, generator.members.size())
+                .mapToObj(Member::new)
+                .toList();
+        current = members.get(first % members.size());
+    }
+
+    private Member pick() {
+        if (current.isAvoided()) {
+            List<Member> usable =
+                    members.stream().filter(member -> !member.isAvoided()).toList();
+            current = usable.isEmpty()
+                    ? Collections.min(members, Comparator.comparingLong(member -> member.avoidUntilNanos))
+                    : usable.get(ThreadLocalRandom.current().nextInt(usable.size()));
+        }
+        return current;
+    }
+
+    private void failed(Member member, StoreException error, Consumer<StoreException> onFailure) {
+        if (closed) {
+            return;
+        }
+        if (error.code().retryable() && !member.isAvoided()) {
+            member.avoidUntilNanos = System.nanoTime() + PENALTY.pauseNanos(member.failures++);
+            // Move now. By the next attempt, the penalty may be over, and the client would try a dead member again.
+            pick();
+        }
+        report(error);
+        onFailure.accept(error);
+    }
+
+    void report(StoreException error) {
+        lastError = error;
+        generator.count(error);
+    }
+
+    /** Like the Java client, keeps its connections to other members, unless the generator is running out of files. */
+    private void makeRoom(Member wanted) {
+        if (generator.connections >= Generator.MAX_CONNECTIONS) {
+            members.stream()
+                    .filter(member -> member != wanted)
+                    .forEach(member -> disconnect(member, "the generator is short of files"));
+        }
+    }
+
+    @Override
+    public MemberCall open(MethodDescriptor<?, ?> method, Call.Receiver receiver, Consumer<StoreException> onFailure) {
+        Member member = pick();
+        GrpcConnection connection = member.grpc;
+        if (connection == null || !connection.acceptsCalls()) {
+            makeRoom(member);
+            connection = new GrpcConnection(generator, token);
+            connection.connect(address, member.number, generator.grpcTls);
+            member.grpc = connection;
+        }
+        Consumer<StoreException> failure = error -> failed(member, error, onFailure);
+        return new MemberCall(
+                connection.open(
+                        method,
+                        response -> {
+                            member.failures = 0;
+                            if (!closed) {
+                                receiver.accept(response);
+                            }
+                        },
+                        failure),
+                failure);
+    }
+
+    /** A call whose failure counts against its member. */
+    record MemberCall(Call call, Consumer<StoreException> onFailure) implements Call {
+        @Override
+        public void send(MessageLite request) {
+            call.send(request);
+        }
+
+        @Override
+        public void cancel() {
+            call.cancel();
+        }
+
+        void timeOut() {
+            fail(new StoreException(ErrorCode.DEADLINE_EXCEEDED, "the member did not respond in time"));
+        }
+
+        void fail(StoreException error) {
+            call.cancel();
+            onFailure.accept(error);
+        }
+    }
+
+    /** Makes one attempt at a unary call. */
+    void attempt(
+            MethodDescriptor<?, ?> method,
+            MessageLite request,
+            Call.Receiver receiver,
+            Consumer<StoreException> onFailure) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        MemberCall call = open(
+                method,
+                response -> {
+                    ended.complete(true);
+                    receiver.accept(response);
+                },
+                error -> {
+                    ended.complete(false);
+                    onFailure.accept(error);
+                });
+        var unused = ended.thenRun(after(CALL_TIMEOUT, call::timeOut));
+        call.send(request);
+    }
+
+    /** Makes one attempt at an HTTP request. The receiver learns whether the resource was found. */
+    void attempt(HttpConnection.Request request, Consumer<Boolean> receiver, Consumer<StoreException> onFailure) {
+        Member member = pick();
+        if (member.http == null || !member.http.acceptsCalls()) {
+            makeRoom(member);
+            member.http = new HttpConnection(generator, token);
+            member.http.connect(address, member.number, generator.httpTls);
+        }
+        HttpConnection connection = member.http;
+        Runnable cancelTimeout =
+                generator.after(CALL_TIMEOUT, () -> connection.close("the member did not respond in time"));
+        var unused = connection.send(request).whenComplete((found, failure) -> {
+            cancelTimeout.run();
+            if (failure != null || member.http != connection) {
+                connection.close("no longer used");
+            }
+            if (failure != null) {
+                failed(member, GrpcErrors.fromGrpc(failure), onFailure);
+            } else if (!closed) {
+                member.failures = 0;
+                receiver.accept(found);
+            }
+        });
+    }
+
+    /** Repeats a unary call until it succeeds or the client is closed. */
+    <Q extends MessageLite, R> void call(MethodDescriptor<Q, R> method, Q request, Consumer<R> receiver) {
+        retry(onFailure -> attempt(
+                method, request, response -> receiver.accept(method.parseResponse(response.newInput())), onFailure));
+    }
+
+    /** Runs an attempt, and runs it again each time that it reports a failure. */
+    void retry(Consumer<Consumer<StoreException>> attempt) {
+        retry(attempt, 1);
+    }
+
+    private void retry(Consumer<Consumer<StoreException>> attempt, int attempts) {
+        attempt.accept(error -> after(
+                atLeastRetryAfter(RETRY.pause(attempts - members.size()), error), () -> retry(attempt, attempts + 1)));
+    }
+
+    private static Duration atLeastRetryAfter(Duration pause, StoreException error) {
+        return Duration.ofMillis(
+                Math.max(pause.toMillis(), Long.parseLong(error.details().getOrDefault("retry_after_ms", "0"))));
+    }
+
+    /** Schedules a task that runs unless the client has been closed, and returns the action that cancels it. */
+    Runnable after(Duration delay, Runnable task) {
+        return generator.after(delay, () -> {
+            if (!closed) {
+                task.run();
+            }
+        });
+    }
+
+    void saw(long seen) {
+        revision = Math.max(revision, seen);
+        generator.revision = Math.max(generator.revision, seen);
+    }
+
+    /** The highest revision that this client has seen. */
+    long revision() {
+        return revision;
+    }
+
+    @Nullable
+    StoreException lastError() {
+        return lastError;
+    }
+
+    boolean isConnectedTo(int member) {
+        GrpcConnection connection = members.get(member).grpc;
+        return connection != null && connection.isEstablished();
+    }
+
+    private static void disconnect(Member member, String reason) {
+        if (member.grpc != null) {
+            member.grpc.close(reason);
+        }
+        if (member.http != null) {
+            member.http.close(reason);
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void close() {
+        closed = true;
+        members.forEach(member -> disconnect(member, "the application has stopped"));
+    }
+}

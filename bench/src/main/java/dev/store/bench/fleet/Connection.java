@@ -1,0 +1,118 @@
+package dev.store.bench.fleet;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A TCP connection to a member. It delays writes until it is established. */
+abstract class Connection {
+    private static final int CONNECT_TIMEOUT_MILLIS = 20_000;
+
+    final Generator generator;
+    private final List<Runnable> delayed = new ArrayList<>();
+    private @Nullable Channel channel;
+    private boolean established;
+    private boolean flushing;
+    private boolean closed;
+
+    Connection(Generator generator) {
+        this.generator = generator;
+    }
+
+    abstract void addHandlers(ChannelPipeline pipeline);
+
+    /** Fails the calls in flight. */
+    abstract void onClosed(StoreException cause);
+
+    final void connect(String source, int member, @Nullable SslContext tls) {
+        generator.connections++;
+        ChannelFuture connecting = new Bootstrap()
+                .group(generator.loop)
+                .channel(NioSocketChannel.class)
+                .disableResolver()
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(generator.members.get(member), new InetSocketAddress(source, 0));
+        Channel opened = connecting.channel();
+        channel = opened;
+        // The listener may run at once, but the caller must first be able to start its call.
+        connecting.addListener(done -> generator.loop.execute(() -> {
+            if (!done.isSuccess()) {
+                close(String.valueOf(done.cause()));
+            } else if (!closed) {
+                establish(opened, tls);
+            }
+        }));
+    }
+
+    private void establish(Channel opened, @Nullable SslContext tls) {
+        established = true;
+        if (tls != null) {
+            // Without the peer's name, no application resumes the TLS session of another.
+            opened.pipeline().addLast(tls.newHandler(opened.alloc()));
+        }
+        addHandlers(opened.pipeline());
+        opened.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                close(cause.toString());
+            }
+        });
+        opened.closeFuture().addListener(done -> close("the member closed the connection"));
+        delayed.forEach(this::write);
+        delayed.clear();
+    }
+
+    /** Runs a write. The writes of one turn of the loop share a flush. */
+    final void write(Runnable write) {
+        if (!established) {
+            delayed.add(write);
+        } else if (!closed) {
+            write.run();
+            if (!flushing) {
+                flushing = true;
+                generator.loop.execute(() -> {
+                    flushing = false;
+                    channel().flush();
+                });
+            }
+        }
+    }
+
+    final Channel channel() {
+        return Objects.requireNonNull(channel);
+    }
+
+    final boolean isEstablished() {
+        return established && !closed;
+    }
+
+    final boolean isClosed() {
+        return closed;
+    }
+
+    final void close(String reason) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        generator.connections--;
+        if (channel().isOpen()) {
+            var unused = channel().close();
+        }
+        onClosed(new StoreException(established ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.store.bench.fleet;
+
+import dev.store.bench.cluster.Cluster;
+import dev.store.bench.cluster.EtcdCluster;
+import dev.store.bench.cluster.LocalCluster;
+import dev.store.bench.compare.BlockOrder;
+import dev.store.harness.Distribution;
+import dev.store.harness.Shell;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Runs each size of the fleet on each system, every time on a fresh cluster of three voters. */
+public final class FleetBenchmark {
+    private static final int VOTERS = 3;
+    private static final int WARM_UP_APPLICATIONS = 200;
+
+    private final FleetOptions options;
+    private final Path layout;
+    private final PrintStream progress;
+
+    /** Creates the benchmark, or throws an {@link IllegalArgumentException} if the options are invalid. */
+    public FleetBenchmark(FleetOptions options, Path checkout, PrintStream progress) {
+        options.validate();
+        this.options = options;
+        this.layout = options.layout == null ? new Distribution(checkout).layout() : options.layout.toAbsolutePath();
+        this.progress = progress;
+    }
+
+    /** Runs all rounds. */
+    public FleetTable run() throws IOException {
+        // Otherwise one node would create the class archive while the others run without it.
+        progress.print(Shell.run(layout.resolve("bin/store").toString(), "server", "prepare"));
+        if (options.systems.size() > 1) {
+            warmUpGenerator();
+        }
+        FleetTable table = new FleetTable();
+        for (int round = 1; round <= options.rounds; round++) {
+            for (int size : options.sizes) {
+                for (FleetSystem system : BlockOrder.of(options.systems, round)) {
+                    table.add(system, size, run(system, size, system + "-" + size + "-" + round));
+                }
+            }
+        }
+        return table;
+    }
+
+    /** Loads and compiles the generator's code, which the system that runs first would otherwise wait for. */
+    private void warmUpGenerator() {
+        try (Cluster cluster = LocalCluster.start(layout, 1, 0, false)) {
+            for (FleetSystem system : options.systems) {
+                try (FleetRun run = new FleetRun(cluster, system, options, null, line -> {})) {
+                    run.start(Math.min(WARM_UP_APPLICATIONS, options.sizes.get(0)));
+                }
+            }
+        }
+    }
+
+    private Map<Row, Double> run(FleetSystem system, int size, String name) throws IOException {
+        Consumer<String> log = line -> progress.println("bench: " + name + ": " + line);
+        try (Cluster cluster = system == FleetSystem.ETCD
+                ? EtcdCluster.start(VOTERS)
+                : LocalCluster.start(layout, VOTERS, options.learners, options.secure)) {
+            if (options.logs != null) {
+                cluster.keepLogsIn(Files.createDirectories(options.logs.resolve(name)));
+            }
+            log.accept("nodes " + cluster.endpoints() + ", processes " + cluster.pids());
+            String token = options.secure ? applicationToken((LocalCluster) cluster) : null;
+            try (FleetRun run = new FleetRun(cluster, system, options, token, log)) {
+                return run.run(size);
+            }
+        }
+    }
+
+    /** Creates a token whose role covers only the fleet's own names. */
+    static String applicationToken(LocalCluster cluster) {
+        cluster.store("role", "add", "fleet");
+        BiConsumer<String, String> allowWrites = (kind, prefix) ->
+                cluster.store("role", "grant", "fleet", "read,write", prefix, "--prefix", "--kind", kind);
+        allowWrites.accept("services", Profile.PREFIX);
+        allowWrites.accept("keys", EtcdKeys.PREFIX);
+        for (String prefix : List.of(Profile.ENTRY.getGroup() + "/", "store.traffic/" + Profile.PREFIX)) {
+            cluster.store("role", "grant", "fleet", "read", prefix, "--prefix", "--kind", "configuration");
+        }
+        return cluster.createToken("fleet");
+    }
+}

@@ -1,0 +1,116 @@
+package dev.store.bench.fleet;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event loop and the counters that all simulated applications share. Applications, their connections and these
+ * counters are used only on the loop, so nothing in this package needs a lock.
+ */
+final class Generator implements AutoCloseable {
+    /** The files that are left for jars, child processes and the operator's connections. */
+    private static final int RESERVED_FILES = 250;
+
+    static final long MAX_CONNECTIONS =
+            ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount()
+                    - RESERVED_FILES;
+
+    final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
+    final List<InetSocketAddress> members;
+    final @Nullable SslContext grpcTls;
+    final @Nullable SslContext httpTls;
+
+    int connections;
+    /** The size of all gRPC messages that have arrived. */
+    long receivedBytes;
+    /** The highest revision that any application has seen. */
+    long revision;
+
+    private final Map<ErrorCode, Failures> failures = new TreeMap<>();
+
+    private record Failures(int count, StoreException first) {}
+
+    Generator(List<String> endpoints, @Nullable File caBundle) {
+        members = endpoints.stream()
+                .map(endpoint -> endpoint.split(":", 2))
+                .map(parts -> new InetSocketAddress(parts[0], Integer.parseInt(parts[1])))
+                .toList();
+        try {
+            grpcTls = caBundle == null
+                    ? null
+                    : GrpcSslContexts.forClient()
+                            .trustManager(caBundle)
+                            .endpointIdentificationAlgorithm(null)
+                            .build();
+            httpTls = caBundle == null
+                    ? null
+                    : SslContextBuilder.forClient()
+                            .trustManager(caBundle)
+                            .endpointIdentificationAlgorithm(null)
+                            .build();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot set up TLS with the CA bundle " + caBundle, e);
+        }
+    }
+
+    /** Computes a value on the loop, and waits for it. */
+    <T> T get(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, loop).join();
+    }
+
+    /** Runs a task on the loop, and waits for it. */
+    void run(Runnable task) {
+        CompletableFuture.runAsync(task, loop).join();
+    }
+
+    /** Schedules a task, and returns the action that cancels it. */
+    Runnable after(Duration delay, Runnable task) {
+        Future<?> timer = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS)
+                .addListener(done -> {
+                    if (!done.isSuccess() && !done.isCancelled()) {
+                        count(new StoreException(ErrorCode.INTERNAL, "the generator failed: " + done.cause()));
+                    }
+                });
+        return () -> timer.cancel(false);
+    }
+
+    void count(StoreException error) {
+        failures.merge(error.code(), new Failures(1, error), (old, next) -> new Failures(old.count + 1, old.first));
+    }
+
+    /** Describes the calls that have failed since the last time, with one example for each error code. */
+    List<String> takeFailures() {
+        List<String> lines = new ArrayList<>();
+        failures.forEach(
+                (code, all) -> lines.add(all.count + " calls failed with " + code + ": " + all.first.getMessage()));
+        failures.clear();
+        return lines;
+    }
+
+    @Override
+    public void close() {
+        loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(10, TimeUnit.SECONDS);
+    }
+}

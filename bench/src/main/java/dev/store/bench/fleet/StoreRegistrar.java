@@ -1,0 +1,85 @@
+package dev.store.bench.fleet;
+
+import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.HeartbeatOutcome;
+import dev.store.api.v1.HeartbeatRequest;
+import dev.store.api.v1.HeartbeatResponse;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.OperationId;
+import dev.store.api.v1.RegisterRequest;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Registers and sends heartbeats as Store's Java client does. */
+final class StoreRegistrar extends Registrar {
+    private static final int TIMEOUTS_PER_TTL = 9;
+
+    private final long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    private final InstanceRef ref;
+    private long sequence;
+    private Client.@Nullable MemberCall stream;
+
+    StoreRegistrar(Client client, Profile profile) {
+        super(client, profile);
+        ref = InstanceRef.newBuilder()
+                .setService(profile.service())
+                .setNode(profile.instance().getNode())
+                .setId(profile.id())
+                .setRegistration(new UUID(clientId, clientId).toString())
+                .build();
+    }
+
+    private OperationId nextOperation() {
+        sequence++;
+        return OperationId.newBuilder()
+                .setClientId(clientId)
+                .setSequence(sequence)
+                .setAcknowledgedBelow(sequence)
+                .build();
+    }
+
+    @Override
+    void register() {
+        RegisterRequest request = RegisterRequest.newBuilder()
+                .setOperation(nextOperation())
+                .setInstance(profile.instance())
+                .setRegistration(ref.getRegistration())
+                .build();
+        client.call(DiscoveryGrpc.getRegisterMethod(), request, response -> {
+            client.saw(response.getHeader().getRevision());
+            onRegistered();
+        });
+    }
+
+    @Override
+    void sendHeartbeat() {
+        if (stream == null) {
+            stream = client.open(
+                    DiscoveryGrpc.getHeartbeatStreamMethod(),
+                    response ->
+                            onHeartbeat(HeartbeatResponse.parseFrom(response).getOutcomes(0)
+                                    != HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN),
+                    error -> {
+                        stream = null;
+                        onFailure();
+                    });
+        }
+        double jitter = ThreadLocalRandom.current().nextDouble(0.75, 1.25);
+        setTimer(Duration.ofMillis((long) (jitter * profile.ttl().toMillis() / TIMEOUTS_PER_TTL)), stream::timeOut);
+        stream.send(HeartbeatRequest.newBuilder().addRefs(ref).build());
+    }
+
+    @Override
+    void deregister(Runnable done) {
+        client.call(
+                DiscoveryGrpc.getDeregisterMethod(),
+                DeregisterRequest.newBuilder()
+                        .setOperation(nextOperation())
+                        .setRef(ref)
+                        .build(),
+                response -> done.run());
+    }
+}

@@ -1,0 +1,5 @@
+/** The fleet benchmark: simulated applications that register, send heartbeats and subscribe. */
+@NullMarked
+package dev.store.bench.fleet;
+
+import org.jspecify.annotations.NullMarked;
