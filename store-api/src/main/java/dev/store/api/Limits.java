@@ -139,8 +139,19 @@ public final class Limits {
     /** Most instances in one heartbeat message. */
     public static final int HEARTBEAT_INSTANCES = 1_000;
 
-    /** Most watches of services on one member. */
+    /**
+     * The former limit on the service watches of one member.
+     *
+     * @deprecated only the member's memory limits them
+     */
+    @Deprecated
     public static final int SERVICE_WATCHES = 100_000;
+
+    /** Most services that a watcher reports as already known when it resumes. */
+    public static final int SERVICE_WATCH_KNOWN = 10_000;
+
+    /** Most subscriptions on one multiplexed stream, and most commands in one of its requests. */
+    public static final int SUBSCRIPTIONS_PER_STREAM = 10_000;
 
     /** Most resources of one type that an xDS client subscribes to on a stream. */
     public static final int XDS_RESOURCES = 10_000;
@@ -207,7 +218,12 @@ public final class Limits {
     /** Most changes queued for a subscriber. Beyond that, the subscriber skips to the current state. */
     public static final int CONFIG_SUBSCRIBER_QUEUE = 1_024;
 
-    /** Most subscriptions on one member. */
+    /**
+     * The former limit on the configuration subscriptions of one member.
+     *
+     * @deprecated only the member's memory limits them
+     */
+    @Deprecated
     public static final int CONFIG_SUBSCRIPTIONS_PER_MEMBER = 50_000;
 
     /** Most instance ids in a canary rule. */
@@ -302,7 +318,12 @@ public final class Limits {
     /** Most services that one watch of traffic policies names. */
     public static final int TRAFFIC_WATCH_SERVICES = 1_000;
 
-    /** Most watches of traffic policies that one member serves. */
+    /**
+     * The former limit on the traffic policy watches of one member.
+     *
+     * @deprecated only the member's memory limits them
+     */
+    @Deprecated
     public static final int TRAFFIC_WATCHES = 50_000;
 
     /** Most bytes of a gateway, encoded. */

@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,24 @@ final class AuthInterceptor implements ClientInterceptor {
                         headers);
             }
         };
+    }
+
+    /** The token that a new call would present; null if it is not available at once. */
+    @Nullable
+    String token() {
+        CompletableFuture<String> current = new CompletableFuture<>();
+        tokenSource.fetch(new TokenSource.Callback() {
+            @Override
+            public void token(String given) {
+                current.complete(given);
+            }
+
+            @Override
+            public void failed(StoreException why) {
+                // The next call reports it.
+            }
+        });
+        return current.getNow(null);
     }
 
     private static StatusRuntimeException anotherToken() {

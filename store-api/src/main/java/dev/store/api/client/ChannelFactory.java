@@ -1,7 +1,6 @@
 package dev.store.api.client;
 
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -17,7 +16,7 @@ final class ChannelFactory {
     private final long pingSeconds;
     private final ColdStart coldStart;
     private final @Nullable String serverName;
-    private final @Nullable ClientInterceptor authInterceptor;
+    private final @Nullable AuthInterceptor authInterceptor;
 
     ChannelFactory(ChannelCredentials credentials, long pingSeconds) {
         this(credentials, pingSeconds, ColdStart.OF_PROCESS);
@@ -38,7 +37,7 @@ final class ChannelFactory {
             long pingSeconds,
             ColdStart coldStart,
             @Nullable String serverName,
-            @Nullable ClientInterceptor authInterceptor) {
+            @Nullable AuthInterceptor authInterceptor) {
         this.credentials = credentials;
         this.pingSeconds = pingSeconds;
         this.coldStart = coldStart;
@@ -48,6 +47,11 @@ final class ChannelFactory {
 
     ColdStart coldStart() {
         return coldStart;
+    }
+
+    @Nullable
+    String token() {
+        return authInterceptor == null ? null : authInterceptor.token();
     }
 
     ManagedChannel make(String address) {

@@ -63,6 +63,12 @@ final class Endpoint {
         }
     }
 
+    /** The token that a new call would present; null without one, or while a login is in flight. */
+    @Nullable
+    String token() {
+        return channelFactory.token();
+    }
+
     /** The channel, created on first use. */
     ManagedChannel channel() {
         ManagedChannel open = channel;

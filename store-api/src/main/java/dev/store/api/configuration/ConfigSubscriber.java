@@ -2,7 +2,6 @@ package dev.store.api.configuration;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
-import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -16,7 +15,9 @@ import dev.store.api.v1.ConfigSubscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +31,6 @@ public final class ConfigSubscriber implements AutoCloseable {
      * Maximum number of messages queued for the listener. Beyond that, the stream is closed until the queue is drained.
      */
     private static final int MAX_WAITING = 256;
-
-    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
-    /**
-     * The interval at which the subscription reconnects, so that it follows the client to a member that has come back.
-     */
-    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private static final int MAX_FAILURE_CHARACTERS = 1_000;
     /** Allowance for the envelope of the subscription request. */
@@ -80,7 +75,10 @@ public final class ConfigSubscriber implements AutoCloseable {
     /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
     private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
 
-    private Runnable cancelRebalance = () -> {};
+    /** The entries that were acknowledged on the current stream. */
+    private final Set<ConfigName> acknowledged = new HashSet<>();
+    /** Whether a member has ever sent a complete snapshot. */
+    private boolean resumes;
     /** Whether entries that the cluster no longer has were removed from the cache. */
     private boolean swept;
 
@@ -126,7 +124,6 @@ public final class ConfigSubscriber implements AutoCloseable {
             open.cancel();
         }
         Runnable last = () -> {
-            cancelRebalance.run();
             notice(() -> listener.onClosed(cause));
             begun.completeExceptionally(
                     cause != null
@@ -212,13 +209,6 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
     }
 
-    /** Reconnects to the member that the client currently uses. The listener gets only new versions. */
-    void reconnect() {
-        if (!calls.closed()) {
-            enqueue(this::connect);
-        }
-    }
-
     private void connect() {
         ConfigSubscription start = start();
         int number;
@@ -234,11 +224,11 @@ public final class ConfigSubscriber implements AutoCloseable {
         if (before != null) {
             before.cancel();
         }
-        cancelRebalance.run();
-        cancelRebalance = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
-        Calls.Stream<ConfigSubscribeRequest> opened =
-                calls.stream(ConfigGrpc.getSubscribeMethod(), new Incoming(number));
-        opened.send(ConfigSubscribeRequest.newBuilder().setStart(start).build());
+        acknowledged.clear();
+        Calls.Stream<ConfigSubscribeRequest> opened = calls.subscribe(
+                ConfigGrpc.getSubscribeMethod(),
+                ConfigSubscribeRequest.newBuilder().setStart(start).build(),
+                new Incoming(number));
         boolean late;
         synchronized (this) {
             late = closed;
@@ -271,7 +261,10 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     private ConfigSubscription resumed() {
         // Whichever member responds, the state must be at least as new as what this client has seen or written.
-        ConfigSubscription.Builder start = subscription.toBuilder().setAtLeastRevision(calls.seen());
+        ConfigSubscription.Builder start = subscription.toBuilder()
+                .setAtLeastRevision(calls.seen())
+                .setSerializable(resumes)
+                .setAcceptGzip(true);
         delivered.forEach((name, version) ->
                 start.addKnown(ConfigKnown.newBuilder().setKey(name.toKey()).setVersion(version.number())));
         return start.build();
@@ -326,7 +319,9 @@ public final class ConfigSubscriber implements AutoCloseable {
                 end(cause);
                 return;
             }
-            enqueue(() -> notice(() -> listener.onInterrupted(cause)));
+            if (error != null) {
+                enqueue(() -> notice(() -> listener.onInterrupted(cause)));
+            }
             calls.after(pause(), () -> {
                 if (calls.closed()) {
                     end(new StoreException(ErrorCode.CANCELED, "client: closed (expected: open)"));
@@ -345,13 +340,13 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private synchronized Duration pause() {
-        return BACKOFF.pause(failures - 1);
+        return calls.resubscribeDelay(failures - 1);
     }
 
     private void take(ConfigSubscribeResponse message) {
         calls.saw(message.getHeader().getRevision());
         for (dev.store.api.v1.ConfigChange change : message.getChangesList()) {
-            ConfigVersion version = new ConfigVersion(change.getEntry(), false);
+            ConfigVersion version = new ConfigVersion(CompressedEntries.entry(change), false);
             ConfigVersion earlier = unconfirmed.remove(version.name());
             ConfigVersion known = delivered.get(version.name());
             ConfigVersion before = known != null ? known : earlier;
@@ -395,7 +390,12 @@ public final class ConfigSubscriber implements AutoCloseable {
             files.complete(subscription);
         }
         // A new member does not know yet which versions this instance runs.
-        delivered.forEach((name, version) -> acknowledge(version, failed.getOrDefault(name, "")));
+        delivered.forEach((name, version) -> {
+            if (!acknowledged.contains(name)) {
+                acknowledge(version, failed.getOrDefault(name, ""));
+            }
+        });
+        resumes = true;
         begun.complete(null);
         notice(listener::onInStep);
         enqueue(this::writeFiles);
@@ -439,6 +439,7 @@ public final class ConfigSubscriber implements AutoCloseable {
             open = stream;
         }
         if (open != null && version.number() > 0) {
+            acknowledged.add(version.name());
             open.send(ConfigSubscribeRequest.newBuilder()
                     .setAck(ConfigAck.newBuilder()
                             .setKey(version.name().toKey())

@@ -1,7 +1,6 @@
 package dev.store.api.discovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * disconnected. There is no policy if the members are too old to support policies, or if the caller may not read them.
  */
 final class PolicyWatch implements AutoCloseable {
-    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     private static final Duration UNTIL_UPGRADED = Duration.ofSeconds(30);
     /** The retry interval after PERMISSION_DENIED. It is long because the server logs and counts each denial. */
     private static final Duration UNTIL_GRANTED = Duration.ofMinutes(5);
@@ -63,6 +61,13 @@ final class PolicyWatch implements AutoCloseable {
     @GuardedBy("this")
     private TrafficPolicy received = TrafficPolicy.getDefaultInstance();
 
+    /** Identifies the delivered policy to a member; 0 if there is none. */
+    @GuardedBy("this")
+    private long deliveredChecksum;
+
+    @GuardedBy("this")
+    private long receivedChecksum;
+
     /** Whether the current stream has sent its end-of-snapshot marker. */
     @GuardedBy("this")
     private boolean snapshotComplete;
@@ -97,8 +102,16 @@ final class PolicyWatch implements AutoCloseable {
         streamToken = token;
         received = TrafficPolicy.getDefaultInstance();
         snapshotComplete = false;
-        Calls.Stream<TrafficWatchRequest> opened =
-                calls.stream(TrafficGrpc.getWatchMethod(), new Calls.StreamListener<TrafficWatchResponse>() {
+        receivedChecksum = 0;
+        TrafficWatchRequest.Builder request = TrafficWatchRequest.newBuilder()
+                .setNamespace(calls.namespace())
+                .addServices(service)
+                .setCaller(calls.caller());
+        if (deliveredChecksum != 0) {
+            request.putKnown(service, deliveredChecksum);
+        }
+        stream = calls.subscribe(
+                TrafficGrpc.getWatchMethod(), request.build(), new Calls.StreamListener<TrafficWatchResponse>() {
                     @Override
                     public void onMessage(TrafficWatchResponse message) {
                         received(token, message);
@@ -109,13 +122,6 @@ final class PolicyWatch implements AutoCloseable {
                         ended(token, error);
                     }
                 });
-        stream = opened;
-        opened.send(TrafficWatchRequest.newBuilder()
-                .setNamespace(calls.namespace())
-                .addServices(service)
-                .setCaller(calls.caller())
-                .build());
-        opened.halfClose();
     }
 
     /** Applies policies in revision order, even across streams, so that a replaced policy never comes back. */
@@ -124,8 +130,13 @@ final class PolicyWatch implements AutoCloseable {
             return;
         }
         failures = 0;
+        if (message.getResumedList().contains(service)) {
+            received = delivered;
+            receivedChecksum = deliveredChecksum;
+        }
         for (TrafficVersion version : message.getPoliciesList()) {
             if (version.getPolicy().getService().equals(service)) {
+                receivedChecksum = message.getChecksumsOrDefault(service, 0);
                 received = version.getDeleted()
                         ? TrafficPolicy.getDefaultInstance()
                         : version.hasResolved() ? version.getResolved() : version.getPolicy();
@@ -135,6 +146,7 @@ final class PolicyWatch implements AutoCloseable {
         long reached = message.getHeader().getRevision();
         if (snapshotComplete && reached >= revision) {
             revision = reached;
+            deliveredChecksum = receivedChecksum;
             if (!received.equals(delivered)) {
                 delivered = received;
                 listener.accept(received);
@@ -156,7 +168,7 @@ final class PolicyWatch implements AutoCloseable {
                 switch (code) {
                     case UNIMPLEMENTED -> UNTIL_UPGRADED;
                     case PERMISSION_DENIED -> UNTIL_GRANTED;
-                    default -> BACKOFF.pause(++failures);
+                    default -> calls.resubscribeDelay(failures++);
                 };
         cancelRetry = calls.after(pause, this::open);
         if (code == ErrorCode.UNIMPLEMENTED || code == ErrorCode.PERMISSION_DENIED) {

@@ -1,12 +1,14 @@
 package dev.store.api.discovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.store.api.client.Backoff;
+import dev.store.api.Limits;
 import dev.store.api.client.Calls;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.KnownService;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesRequest;
@@ -17,25 +19,22 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service watch that resumes after failures. Each new stream starts with the full state, and the listener gets only
- * the differences from what it has seen. A new stream requests a state at least as new as that of the previous one.
+ * A service watch that resumes after failures. A new stream names the state that the watch has, and requests one that is
+ * at least as new. The member sends the difference or else the full state, and the listener gets only the difference.
  *
  * <p>Network threads update the state under the lock. One worker at a time calls the listener, without the lock. Changes
  * that arrive meanwhile are merged into one update for each service.
  */
 final class ResumableServiceWatch implements ServiceWatch {
-    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     /** How long to wait for a hanging connection before the cached state is used. */
     private static final Duration CACHE_FALLBACK_DELAY = Duration.ofSeconds(2);
-
-    /** The interval at which the watch reconnects, so that it follows the client to a member that has come back. */
-    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     private record Key(String node, String id) implements Comparable<Key> {
         @Override
@@ -49,6 +48,16 @@ final class ResumableServiceWatch implements ServiceWatch {
     private static final class ReceivedService {
         private final Map<Key, ServiceInstance> instances = new TreeMap<>();
         private @Nullable ServiceSummary summary;
+        /** Identifies this state to a member; 0 if the watch cannot resume from it. */
+        private long checksum;
+
+        ReceivedService copy() {
+            ReceivedService copy = new ReceivedService();
+            copy.instances.putAll(instances);
+            copy.summary = summary;
+            copy.checksum = checksum;
+            return copy;
+        }
     }
 
     private final Calls calls;
@@ -89,13 +98,9 @@ final class ResumableServiceWatch implements ServiceWatch {
     @GuardedBy("lock")
     private Runnable cancelRetry = () -> {};
 
-    /** Cancels the timer of the periodic reconnect. */
+    /** False once a member has found the list of known services too large. */
     @GuardedBy("lock")
-    private Runnable cancelRebalance = () -> {};
-
-    /** Whether this watch has cancelled the stream itself, so that its end is no interruption. */
-    @GuardedBy("lock")
-    private boolean rebalancing;
+    private boolean resumes = true;
 
     /** The revision of services. The next stream must reach it, unless it is from the cache. */
     @GuardedBy("lock")
@@ -145,11 +150,10 @@ final class ResumableServiceWatch implements ServiceWatch {
             }
             pendingSnapshot = new HashMap<>();
             streamToken = token;
-            rebalancing = false;
-            cancelRebalance.run();
-            cancelRebalance = calls.after(REBALANCE_INTERVAL.pause(0), this::reconnect);
-            Calls.Stream<WatchServicesRequest> opened = calls.stream(
-                    DiscoveryGrpc.getWatchServicesMethod(), new Calls.StreamListener<WatchServicesResponse>() {
+            stream = calls.subscribe(
+                    DiscoveryGrpc.getWatchServicesMethod(),
+                    resumingRequest(),
+                    new Calls.StreamListener<WatchServicesResponse>() {
                         @Override
                         public void onMessage(WatchServicesResponse message) {
                             received(token, message);
@@ -160,26 +164,27 @@ final class ResumableServiceWatch implements ServiceWatch {
                             ended(token, error);
                         }
                     });
-            stream = opened;
-            opened.send(request.toBuilder()
-                    .setNamespace(calls.namespace())
-                    // Never go back behind a revision that this client has seen.
-                    .setAtLeastRevision(Math.max(calls.seen(), fromCache ? 0 : revision))
-                    .build());
-            opened.halfClose();
         }
     }
 
-    /** Reconnects to the member that the client currently uses, without notifying the listener. */
-    void reconnect() {
-        Calls.Stream<WatchServicesRequest> open;
-        synchronized (lock) {
-            open = closed ? null : stream;
-            rebalancing = open != null;
+    @GuardedBy("lock")
+    private WatchServicesRequest resumingRequest() {
+        WatchServicesRequest.Builder resuming = request.toBuilder()
+                .setNamespace(calls.namespace())
+                // Never go back behind a revision that this client has seen.
+                .setAtLeastRevision(Math.max(calls.seen(), fromCache ? 0 : revision));
+        for (ReceivedService service : services.values()) {
+            if (resumes
+                    && service.checksum != 0
+                    && service.summary != null
+                    && resuming.getKnownCount() < Limits.SERVICE_WATCH_KNOWN) {
+                resuming.addKnown(KnownService.newBuilder()
+                        .setService(service.summary.getService())
+                        .setRevision(service.summary.getLastChangeRevision())
+                        .setChecksum(service.checksum));
+            }
         }
-        if (open != null) {
-            open.cancel();
-        }
+        return resuming.build();
     }
 
     private void received(Object token, WatchServicesResponse message) {
@@ -188,6 +193,9 @@ final class ResumableServiceWatch implements ServiceWatch {
                 return;
             }
             Map<String, ReceivedService> into = pendingSnapshot == null ? services : pendingSnapshot;
+            for (String name : message.getResumedList()) {
+                into.put(name, Objects.requireNonNull(services.get(name)).copy());
+            }
             Set<String> touched = applyTo(into, message);
             failures = 0;
             if (pendingSnapshot == null) {
@@ -237,6 +245,12 @@ final class ResumableServiceWatch implements ServiceWatch {
             into.remove(service);
             touched.add(service);
         }
+        for (String name : touched) {
+            ReceivedService service = into.get(name);
+            if (service != null) {
+                service.checksum = message.getChecksum();
+            }
+        }
         return touched;
     }
 
@@ -247,8 +261,9 @@ final class ResumableServiceWatch implements ServiceWatch {
             }
             stream = null;
             streamToken = null;
-            Duration pause = BACKOFF.pause(++failures);
-            if (error != null && !rebalancing) {
+            Duration pause = calls.resubscribeDelay(failures++);
+            if (error != null) {
+                resumes &= error.code() != ErrorCode.TOO_LARGE;
                 pendingCallbacks.add(() -> listener.onInterrupted(error));
             }
             cancelRetry = calls.after(pause, this::open);
@@ -404,7 +419,6 @@ final class ResumableServiceWatch implements ServiceWatch {
             open = stream;
             stream = null;
             cancelRetry.run();
-            cancelRebalance.run();
         }
         if (open != null) {
             open.cancel();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class ConfigSubscriberTest {
     private final BlockingQueue<ConfigSubscription> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> ended = new LinkedBlockingQueue<>();
+    private final BlockingQueue<StreamObserver<?>> open = new LinkedBlockingQueue<>();
     private final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
 
     /** A fake service on which the n-th stream delivers version n. */
@@ -52,6 +53,7 @@ class ConfigSubscriberTest {
                                                 .setVersion(streams.incrementAndGet())))
                                 .setInStep(true)
                                 .build());
+                        open.add(out);
                     }
                 }
 
@@ -81,11 +83,12 @@ class ConfigSubscriberTest {
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(requests.take().getKnownCount()).isZero();
 
-            subscriber.reconnect();
+            open.take().onCompleted();
 
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
             assertThat(requests.take().getKnownList()).singleElement().satisfies(known -> assertThat(known.getVersion())
                     .isEqualTo(1));
+            subscriber.close();
             assertThat(ended.poll(30, TimeUnit.SECONDS)).isEqualTo("canceled");
         } finally {
             member.shutdownNow();

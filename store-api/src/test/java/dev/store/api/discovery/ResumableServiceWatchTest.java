@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ResumableServiceWatchTest {
     private final AtomicInteger streams = new AtomicInteger();
+    private final BlockingQueue<StreamObserver<?>> open = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
     /** A fake service that returns one instance, named after the number of the stream. */
@@ -43,6 +44,7 @@ class ResumableServiceWatchTest {
                     .addServices(ServiceSummary.newBuilder().setService("s").setLastChangeRevision(number))
                     .setComplete(true)
                     .build());
+            open.add(out);
         }
     }
 
@@ -65,7 +67,7 @@ class ResumableServiceWatchTest {
                     }
                 })) {
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 1");
-            watch.reconnect();
+            open.take().onCompleted();
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 2");
         } finally {
             member.shutdownNow();

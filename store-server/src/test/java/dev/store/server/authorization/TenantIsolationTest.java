@@ -112,6 +112,7 @@ class TenantIsolationTest {
                     "store.v1.Config/Get",
                     "store.v1.Config/Search",
                     "store.v1.Config/Subscribe",
+                    "store.v1.Subscriptions/Subscribe",
                     "store.v1.Config/ListSchemas",
                     "store.v1.Config/ListGrays",
                     "store.v1.Discovery/Resolve",

@@ -102,7 +102,7 @@ public final class TestAccessControl {
 
     /** The secret of a token. */
     public static String secret(String token) {
-        return "secret of " + token;
+        return "secret-of-" + token;
     }
 
     private void put(ByteString key, MessageLite value) {

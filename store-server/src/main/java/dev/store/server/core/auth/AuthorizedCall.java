@@ -177,7 +177,7 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
         }
     }
 
-    private static boolean isDenial(StoreException e) {
+    static boolean isDenial(StoreException e) {
         return e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAUTHENTICATED;
     }
 

@@ -219,6 +219,25 @@ public final class Authorizer {
         return new ReadFilter(this, caller, method);
     }
 
+    /**
+     * The error for a request that a rule denies; null if the rule allows it, or if access control is off. A stream that
+     * rejects such a request without closing must {@linkplain #reportDenial report} the denial itself.
+     */
+    public <Q> @Nullable StoreException denial(Caller caller, MethodPermission<Q> permission, Q request) {
+        AccessTable table = table();
+        try {
+            if (table.mode() != AccessMode.ACCESS_MODE_OFF) {
+                check(permission, granted(table, caller), caller, request);
+            }
+            return null;
+        } catch (StoreException e) {
+            if (!AuthorizedCall.isDenial(e)) {
+                throw e;
+            }
+            return e;
+        }
+    }
+
     /** The error for a missing permission; null if the caller has the permission, or if access control is off. */
     static @Nullable StoreException denial(AccessTable table, Caller caller, RequiredPermission required) {
         if (table.mode() == AccessMode.ACCESS_MODE_OFF) {
@@ -258,7 +277,7 @@ public final class Authorizer {
      * Completes when this member has applied every change of users and permissions that was acknowledged before this
      * call.
      */
-    CompletableFuture<?> catchUp() {
+    public CompletableFuture<?> catchUp() {
         return catchUp.get();
     }
 

@@ -163,7 +163,8 @@ public final class ServiceMethods {
         return (ServerCallStreamObserver<A>) responses;
     }
 
-    private static <Q> MethodDescriptor<Q, ByteString> encoded(MethodDescriptor<Q, ?> method) {
+    /** The method with responses that are already serialized. */
+    public static <Q> MethodDescriptor<Q, ByteString> encoded(MethodDescriptor<Q, ?> method) {
         return method.toBuilder(
                         method.getRequestMarshaller(), new EncodedMarshaller<>(ByteString::size, ZeroCopy::write))
                 .build();

@@ -25,6 +25,8 @@ import dev.store.server.service.kv.KvModule;
 import dev.store.server.service.locks.LockModule;
 import dev.store.server.service.maintenance.MaintenanceModule;
 import dev.store.server.service.quota.QuotaModule;
+import dev.store.server.service.subscription.SubscriptionModule;
+import dev.store.server.service.subscription.Topics;
 import dev.store.server.service.traffic.GatewayModule;
 import dev.store.server.service.traffic.TrafficModule;
 import dev.store.server.settings.Adapter;
@@ -39,19 +41,22 @@ public final class BuiltInModules {
     public static List<ServerModule> of(NodeThreads threads, AdapterSettings adapters) {
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
-        DiscoveryModule services = new DiscoveryModule(threads.watches());
+        DiscoveryModule services = new DiscoveryModule();
         GatewayParser gateway = new GatewayParser(ConfigModule.trees());
         GatewayView gateways = new GatewayView(gateway);
         GatewayCertificates certificates = new GatewayCertificates();
+        ConfigModule config = new ConfigModule(List.of(
+                new PolicyPublication(
+                        traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
+                new GatewayPublication(gateway, gateways, certificates, policies, services.known())));
+        TrafficModule routing = new TrafficModule(traffic, policies, services.known());
         List<ServerModule> modules = new ArrayList<>(List.of(
                 new KvModule(),
                 new MaintenanceModule(),
                 services,
-                new ConfigModule(List.of(
-                        new PolicyPublication(
-                                traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
-                        new GatewayPublication(gateway, gateways, certificates, policies, services.known()))),
-                new TrafficModule(traffic, policies, services.known(), threads.watches()),
+                config,
+                routing,
+                new SubscriptionModule(() -> new Topics(services.topic(), routing.topic(), config.topic())),
                 new GatewayModule(gateway, gateways, policies, services.known()),
                 new LockModule(),
                 new AccessModule(),

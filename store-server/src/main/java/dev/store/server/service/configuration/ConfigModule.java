@@ -1,6 +1,8 @@
 package dev.store.server.service.configuration;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.MetricsCollector;
@@ -12,6 +14,7 @@ import dev.store.server.core.records.ContentTrees;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.subscription.Topic;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonCache;
 import dev.store.server.service.configuration.publish.ConfigContext;
@@ -19,14 +22,19 @@ import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
 import dev.store.server.service.configuration.publish.PublishValidator;
 import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigView;
 import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.subscription.ChangeEncoder;
+import dev.store.server.service.configuration.subscription.ConfigDelivery;
 import dev.store.server.service.configuration.subscription.RolloutStatusCollector;
 import dev.store.server.service.configuration.subscription.SubscriberContext;
 import dev.store.server.service.configuration.subscription.Subscriptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The server module for application configuration. */
 public final class ConfigModule implements ServerModule {
@@ -36,6 +44,7 @@ public final class ConfigModule implements ServerModule {
     private final Subscriptions subscriptions = new Subscriptions();
     private final ConfigView view = new ConfigView(subscriptions);
     private final List<ContentRule> rules;
+    private @Nullable Topic<ConfigSubscribeRequest> topic;
 
     /**
      * @param rules extra validation for the content of particular groups
@@ -80,12 +89,14 @@ public final class ConfigModule implements ServerModule {
                 subscriptions,
                 serverContext.members()::channel,
                 ROLLOUT_STATUS_TIMEOUT);
+        JsonCache json = new JsonCache();
         SubscriberContext subscribers = new SubscriberContext(
                 view,
                 subscriptions,
                 records,
                 headers,
-                new JsonCache(),
+                json,
+                new ChangeEncoder(json),
                 System::currentTimeMillis,
                 serverContext.quotas());
         ports.grpc()
@@ -95,6 +106,17 @@ public final class ConfigModule implements ServerModule {
                         subscribers,
                         serverContext.threads().watches()));
         ports.grpc().addInternal(rolloutStatus);
+        // A multiplexed stream is stopped as a whole, by its own module.
+        topic = new Topic<>(
+                ConfigGrpc.getSubscribeMethod(),
+                ConfigPermissions.SUBSCRIBE,
+                (caller, request, stream) ->
+                        new ConfigDelivery(subscribers, caller, request.getStart(), stream, () -> {}));
+    }
+
+    /** The subscriptions to configuration. Available once the module is open. */
+    public Topic<ConfigSubscribeRequest> topic() {
+        return Objects.requireNonNull(topic);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
@@ -14,7 +15,6 @@ import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
-import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -125,7 +125,10 @@ final class ConfigService implements BindableService {
                         ConfigGrpc.getReceiptsMethod(),
                         ConfigPermissions.read(request -> request.getKey()),
                         (caller, request) -> receipts.all(caller, request, context.headers()))
-                .open(ConfigGrpc.getSubscribeMethod(), ConfigPermissions.SUBSCRIBE, this::subscribe)
+                .open(
+                        ServiceMethods.encoded(ConfigGrpc.getSubscribeMethod()),
+                        ConfigPermissions.SUBSCRIBE,
+                        this::subscribe)
                 .bound();
     }
 
@@ -230,8 +233,7 @@ final class ConfigService implements BindableService {
         return response.build();
     }
 
-    private StreamObserver<ConfigSubscribeRequest> subscribe(
-            Caller caller, ServerCallStreamObserver<ConfigSubscribeResponse> call) {
+    private StreamObserver<ConfigSubscribeRequest> subscribe(Caller caller, ServerCallStreamObserver<ByteString> call) {
         ConfigStream stream = new ConfigStream(call, subscribers, caller, executor);
         stream.start();
         return stream;

@@ -1,6 +1,10 @@
 package dev.store.server.service.discovery;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.WatchServicesRequest;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
@@ -11,6 +15,7 @@ import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.subscription.Topic;
 import dev.store.server.service.discovery.check.ActiveChecks;
 import dev.store.server.service.discovery.check.AliasChecks;
 import dev.store.server.service.discovery.check.CheckProber;
@@ -25,21 +30,16 @@ import dev.store.server.settings.ChecksSettings;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The server module for service discovery. */
 public final class DiscoveryModule implements ServerModule {
-    private final ServiceWatches watches;
-    private final ServiceView view;
+    private final ServiceView view = new ServiceView();
     private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
 
-    /**
-     * @param executor runs the tasks of watches
-     */
-    public DiscoveryModule(Executor executor) {
-        watches = new ServiceWatches(executor);
-        view = new ServiceView(watches);
-    }
+    private volatile @Nullable ServiceWatches watches;
 
     /** A read-only view of services and instances for other modules. */
     public ServiceDirectory known() {
@@ -68,11 +68,33 @@ public final class DiscoveryModule implements ServerModule {
                     return upgrade.check(instance);
                 },
                 context.authorizer());
-        ports.grpc()
-                .add(service.bound(
-                        watches,
-                        new ServiceWatches.Sources(view, context.records(), context.records()::reached),
-                        context.quotas()));
+        ServiceWatches opened = new ServiceWatches(
+                view, watchSources(context), context.threads().watches());
+        view.follow(opened);
+        watches = opened;
+        ports.grpc().add(service.bound(opened, context.threads().watches()));
+    }
+
+    private static ServiceWatches.Sources watchSources(ServerContext context) {
+        return new ServiceWatches.Sources(
+                context.records()::reached,
+                revision -> context.records()
+                        .fresh(ReadOptions.newBuilder()
+                                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                                .setAtLeastRevision(revision)
+                                .build()),
+                context.quotas()::watch,
+                (delay, action) -> {
+                    var unused = context.threads().timer().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+                });
+    }
+
+    /** The subscriptions to services. Available once the module is open. */
+    public Topic<WatchServicesRequest> topic() {
+        return new Topic<>(
+                DiscoveryGrpc.getWatchServicesMethod(),
+                ServiceWatches.PERMISSION,
+                Objects.requireNonNull(watches)::open);
     }
 
     private void startJobs(ServerContext context, ServiceRegistry registry) {
@@ -98,12 +120,14 @@ public final class DiscoveryModule implements ServerModule {
 
     @Override
     public void onLeaderLost(StoreException cause) {
-        watches.closeAll(cause);
+        Objects.requireNonNull(watches).closeAll(cause);
     }
 
     @Override
     public void stop() {
-        watches.stop();
+        if (watches != null) {
+            watches.stop();
+        }
     }
 
     @Override

@@ -2,8 +2,6 @@ package dev.store.server.service.discovery;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.DeregisterRequest;
@@ -41,8 +39,9 @@ import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.HostAddress;
+import dev.store.server.core.stream.SlowConsumerDetector;
+import dev.store.server.core.subscription.SingleSubscriptionStream;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.CheckRequests;
@@ -56,6 +55,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** The {@code store.v1.Discovery} service: validates requests, and serves registrations, heartbeats and queries. */
 final class DiscoveryService {
@@ -94,7 +94,7 @@ final class DiscoveryService {
     }
 
     /** Binds the service. Some methods send responses that are already encoded. */
-    ServerServiceDefinition bound(ServiceWatches watches, ServiceWatches.Sources sources, Quotas quotas) {
+    ServerServiceDefinition bound(ServiceWatches watches, Executor executor) {
         return new ServiceMethods(DiscoveryGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(
                         DiscoveryGrpc.getRegisterMethod(),
@@ -142,13 +142,10 @@ final class DiscoveryService {
                         this::resolve)
                 .serveEncoded(
                         DiscoveryGrpc.getWatchServicesMethod(),
-                        MethodPermission.read(
-                                AccessKind.ACCESS_KIND_SERVICES,
-                                request -> request.hasService() ? NameRange.of(request.getService()) : NameRange.ALL),
-                        (caller, request, call) -> {
-                            quotas.countCallAsWatch(caller.namespace());
-                            watches.open(caller, request, call, sources);
-                        })
+                        ServiceWatches.PERMISSION,
+                        (caller, request, call) -> new SingleSubscriptionStream(
+                                        call, executor, new SlowConsumerDetector(System::nanoTime))
+                                .start(stream -> watches.open(caller, request, stream)))
                 .bound();
     }
 
@@ -364,12 +361,5 @@ final class DiscoveryService {
     interface RegistrationRules {
         /** Throws or fails if the instance may not be registered here. */
         CompletableFuture<?> check(Instance instance);
-    }
-
-    /** The error for exceeding the limit on service watches. */
-    static StoreException tooManyWatches() {
-        return new StoreException(
-                ErrorCode.OVERLOADED,
-                "service watches: " + Limits.SERVICE_WATCHES + " (expected: fewer on this member)");
     }
 }

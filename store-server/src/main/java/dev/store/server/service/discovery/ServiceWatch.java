@@ -1,34 +1,31 @@
 package dev.store.server.service.discovery;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
+import dev.store.api.v1.KnownService;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.core.records.Instances;
-import dev.store.server.core.stream.ResponseStream;
-import dev.store.server.core.stream.SlowConsumerDetector;
+import dev.store.server.core.subscription.Subscriber;
+import dev.store.server.core.subscription.Subscription;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
+import dev.store.server.service.discovery.view.ServiceVersion;
 import dev.store.server.service.discovery.view.SnapshotChange;
-import io.grpc.stub.ServerCallStreamObserver;
-import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of services. It remembers the last snapshot that it sent of each service, and sends the difference to the
- * current one when the connection is writable. A slow watcher therefore holds old snapshots, but no growing queue.
+ * One watch of services. It remembers the last version that it sent of each service, and sends the difference to the
+ * current one when the connection is writable. A slow watcher therefore holds old versions, but no growing queue.
  */
-final class ServiceWatch extends ResponseStream<ByteString> {
-    /** After this many messages, the watch yields the thread to other streams. */
-    private static final int MESSAGES_PER_TURN = 64;
-
+final class ServiceWatch extends Subscription {
     /**
      * The scope of a watch.
      *
@@ -37,20 +34,23 @@ final class ServiceWatch extends ResponseStream<ByteString> {
      * @param nodes whether a watch of all services includes the records of nodes
      */
     record WatchScope(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
-        WatchScope(String namespace, @Nullable String service, boolean namesOnly) {
-            this(namespace, service, namesOnly, false);
+        boolean covers(String name) {
+            return service == null ? nodes || !name.equals(Instances.NODES) : service.equals(name);
         }
     }
 
+    private final ServiceWatches watches;
     private final WatchScope wanted;
-    private final ServiceWatches.Sources sources;
-    private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private volatile boolean allChanged = true;
-    private volatile boolean started;
+    private final Runnable releaseQuota;
+    private final int sizeBytes;
+    /** Always empty in a watch of one service, for which {@link #allChanged} says the same. */
+    private final Set<String> changed;
 
-    // Accessed only by the stream's send loop.
-    private final Map<String, ServiceSnapshot> sent = new HashMap<>();
-    private final ArrayDeque<ByteString> messages = new ArrayDeque<>();
+    private volatile boolean allChanged = true;
+
+    // Accessed only by the stream's pump.
+    private final Map<String, ServiceVersion> sent = new HashMap<>(2);
+    private Iterator<ByteString> messages = Collections.emptyIterator();
     /**
      * The names to check when any service may have changed. They bypass the set of changed names, because that set
      * never shrinks its table, and every later change would have to scan all of it.
@@ -58,98 +58,126 @@ final class ServiceWatch extends ResponseStream<ByteString> {
     private Iterator<String> listed = Collections.emptyIterator();
 
     private boolean completed;
-    private final SlowConsumerDetector slowConsumerDetector;
 
+    /**
+     * @param fresh completes when the view is recent enough
+     * @param known the services that the watcher has already
+     */
     ServiceWatch(
-            ServerCallStreamObserver<ByteString> call,
+            Subscriber subscriber,
+            ServiceWatches watches,
             WatchScope wanted,
-            ServiceWatches.Sources sources,
-            Executor executor) {
-        super(call, executor);
+            CompletableFuture<?> fresh,
+            List<KnownService> known,
+            Runnable releaseQuota) {
+        super(subscriber);
+        this.watches = watches;
         this.wanted = wanted;
-        this.sources = sources;
-        this.slowConsumerDetector = new SlowConsumerDetector(sources.nanoClock());
+        this.releaseQuota = releaseQuota;
+        this.changed = wanted.service() == null ? ConcurrentHashMap.newKeySet() : Set.of();
+        // The known services are held only while the watch waits for the view.
+        this.sizeBytes = (wanted.service() == null
+                        ? 1_000
+                                + 48
+                                        * watches.view()
+                                                .services(wanted.namespace())
+                                                .size()
+                        : 500)
+                + (fresh.isDone()
+                        ? 0
+                        : known.stream()
+                                .mapToInt(service -> 100 + service.getSerializedSize())
+                                .sum());
+        await(fresh, () -> resume(known));
     }
 
-    void start() {
-        started = true;
-        wake();
+    private void resume(List<KnownService> known) {
+        for (KnownService service : known) {
+            // Permissions were checked for the scope only.
+            ServiceVersion now =
+                    !wanted.namesOnly() && wanted.covers(service.getService()) ? current(service.getService()) : null;
+            ServiceVersion before =
+                    now == null ? null : watches.view().history().find(wanted.namespace(), service, now);
+            if (before != null) {
+                sent.put(before.summary().getService(), before);
+            }
+        }
+        if (!sent.isEmpty()) {
+            messages = List.of(WatchServicesResponse.newBuilder()
+                            .addAllResumed(sent.keySet())
+                            .build()
+                            .toByteString())
+                    .iterator();
+        }
     }
 
+    WatchScope scope() {
+        return wanted;
+    }
+
+    /** Reports a change to a watch of all services. */
     void changed(String service) {
-        if (wanted.service() == null && !wanted.nodes() && service.equals(Instances.NODES)) {
-            return;
+        if (wanted.covers(service)) {
+            changed.add(service);
+            subscriber().wake();
         }
-        changed.add(service);
-        if (slowConsumerDetector.hasTimedOut()) {
-            fail(SlowConsumerDetector.error("service watch", "watch again from the last revision"));
-            return;
-        }
-        wake();
     }
 
     void allChanged() {
         allChanged = true;
-        wake();
-    }
-
-    /** Closes the watch because the node is stopping. */
-    void stop() {
-        fail(new StoreException(ErrorCode.NOT_READY, "the member is stopping"));
+        subscriber().wake();
     }
 
     @Override
-    protected void release() {
+    public int sizeBytes() {
+        return sizeBytes;
+    }
+
+    @Override
+    public void close() {
+        releaseQuota.run();
+        watches.remove(this);
         sent.clear();
-        messages.clear();
-        changed.clear();
+        messages = Collections.emptyIterator();
         listed = Collections.emptyIterator();
     }
 
     @Override
-    protected void work() {
-        if (!started) {
-            return;
+    public @Nullable ByteString next() {
+        if (isWaiting()) {
+            return null;
         }
-        int written = 0;
-        slowConsumerDetector.update(call().isReady());
-        while (isWritable()) {
-            if (written++ == MESSAGES_PER_TURN) {
-                wake();
-                return;
-            }
-            ByteString message = next();
-            if (message == null) {
-                return;
-            }
-            call().onNext(message);
-        }
-        slowConsumerDetector.update(false);
-    }
-
-    private @Nullable ByteString next() {
-        while (messages.isEmpty()) {
-            // Read the revision before the snapshots, so that they show at least this revision.
-            long reached = sources.reached().getAsLong();
+        while (!messages.hasNext()) {
+            messages = Collections.emptyIterator();
+            // Read the revision before the services, so that they show at least this revision.
+            long reached = watches.reached();
             if (allChanged) {
                 allChanged = false;
-                markAllChanged();
+                listed = allNames().iterator();
             }
             String service = nextName();
             if (service != null) {
-                collect(service, reached);
-            } else if (!completed) {
-                completed = true;
-                return WatchServicesResponse.newBuilder()
-                        .setRevision(Math.max(reached, lastSent()))
-                        .setComplete(true)
-                        .build()
-                        .toByteString();
-            } else {
+                messages = update(service, reached).iterator();
+            } else if (completed) {
                 return null;
+            } else {
+                return endOfSnapshot(reached);
             }
         }
-        return messages.poll();
+        return messages.next();
+    }
+
+    private ByteString endOfSnapshot(long reached) {
+        completed = true;
+        long revision = reached;
+        for (ServiceVersion version : sent.values()) {
+            revision = Math.max(revision, version.revision());
+        }
+        return WatchServicesResponse.newBuilder()
+                .setRevision(revision)
+                .setComplete(true)
+                .build()
+                .toByteString();
     }
 
     private @Nullable String nextName() {
@@ -166,57 +194,45 @@ final class ServiceWatch extends ResponseStream<ByteString> {
         return name;
     }
 
-    private long lastSent() {
-        return sent.values().stream()
-                .mapToLong(ServiceSnapshot::lastChange)
-                .max()
-                .orElse(0);
-    }
-
-    private void markAllChanged() {
+    private Set<String> allNames() {
         String one = wanted.service();
         if (one != null) {
-            changed.add(one);
-        } else {
-            Set<String> names =
-                    new HashSet<>(sources.view().services(wanted.namespace()).keySet());
-            names.addAll(sent.keySet());
-            if (wanted.nodes()) {
-                names.add(Instances.NODES);
-            }
-            listed = names.iterator();
+            return Set.of(one);
         }
+        Set<String> names =
+                new HashSet<>(watches.view().services(wanted.namespace()).keySet());
+        names.addAll(sent.keySet());
+        if (wanted.nodes()) {
+            names.add(Instances.NODES);
+        }
+        return names;
     }
 
-    private void collect(String name, long reached) {
-        ServiceSnapshot before = sent.get(name);
-        ServiceSnapshot now = sources.view().service(wanted.namespace(), name);
+    private @Nullable ServiceVersion current(String name) {
+        ServiceSnapshot snapshot = watches.view().service(wanted.namespace(), name);
+        return snapshot == null ? null : snapshot.version();
+    }
+
+    /** The messages that bring the watcher's state of a service up to date. */
+    private List<ByteString> update(String name, long reached) {
+        ServiceVersion now = current(name);
+        ServiceVersion before = now == null ? sent.remove(name) : sent.put(name, now);
         if (now == before) {
-            return;
+            return List.of();
         }
-        if (now == null) {
-            sent.remove(name);
-            if (before != null) {
-                messages.addAll(
-                        wanted.namesOnly()
-                                ? java.util.List.of(WatchServicesResponse.newBuilder()
-                                        .setRevision(reached)
-                                        .addServicesRemoved(name)
-                                        .build()
-                                        .toByteString())
-                                : SnapshotChange.deleted(before, reached));
-            }
-            return;
-        }
-        sent.put(name, now);
         if (!wanted.namesOnly()) {
-            messages.addAll(now.changeFrom(before).messages());
-        } else if (before == null || !before.summary().equals(now.summary())) {
-            messages.add(WatchServicesResponse.newBuilder()
-                    .setRevision(now.lastChange())
-                    .addServices(now.summary())
-                    .build()
-                    .toByteString());
+            return now == null
+                    ? SnapshotChange.deleted(Objects.requireNonNull(before), reached)
+                    : watches.messages(new SnapshotChange(before, now));
         }
+        WatchServicesResponse.Builder message = WatchServicesResponse.newBuilder();
+        if (now == null) {
+            message.setRevision(reached).addServicesRemoved(name);
+        } else if (before == null || !before.summary().equals(now.summary())) {
+            message.setRevision(now.revision()).addServices(now.summary());
+        } else {
+            return List.of();
+        }
+        return List.of(message.build().toByteString());
     }
 }

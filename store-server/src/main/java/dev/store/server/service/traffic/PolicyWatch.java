@@ -1,33 +1,34 @@
 package dev.store.server.service.traffic;
 
-import dev.store.api.v1.ResponseHeader;
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
+import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.core.stream.ResponseStream;
+import dev.store.server.core.subscription.Checksums;
+import dev.store.server.core.subscription.Subscriber;
+import dev.store.server.core.subscription.Subscription;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
-import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One watch of traffic policies. It remembers only the last version that it sent of each policy, so a slow subscriber
  * gets the newest version and needs no queue.
  */
-final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
+final class PolicyWatch extends Subscription {
     private static final int MESSAGE_BYTES = 256 * 1024;
-    private static final int MESSAGES_PER_TURN = 16;
 
     /**
      * The scope of a watch.
@@ -41,76 +42,84 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
     /**
      * Identifies the version of a policy that was last sent.
      *
-     * @param followed the revisions of the other policies that were merged in
+     * @param checksum also covers the routes that were merged in from other policies
      */
-    private record Sent(long version, long revision, List<Long> followed) {}
-
-    private final WatchScope wanted;
-    private final TrafficPolicies policies;
-    private final Supplier<ResponseHeader> reached;
-    private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private volatile boolean allChanged = true;
-    private volatile boolean started;
-
-    // Accessed only by the stream's send loop.
-    private final Map<String, Sent> sent = new HashMap<>();
-    private boolean inStep;
+    private record Sent(long version, long revision, long checksum) {}
 
     /**
-     * @param reached supplies a header with the revision that the view has reached
+     * A serialized policy.
+     *
+     * @param fields the serialized fields of a response that hold it
      */
+    record Encoded(ByteString fields, long checksum) {}
+
+    private final PolicyWatches watches;
+    private final WatchScope wanted;
+    private final Runnable releaseQuota;
+    private final int sizeBytes;
+    private final Set<String> changed = ConcurrentHashMap.newKeySet(1);
+    private volatile boolean allChanged = true;
+
+    // Accessed only by the stream's pump.
+    private final Map<String, Sent> sent = new HashMap<>(2);
+    /** The checksums of the policies that the subscriber had at the start; empty once it is in step. */
+    private Map<String, Long> known;
+
+    private boolean inStep;
+
+    /** @param loaded completes when the view is loaded */
     PolicyWatch(
-            ServerCallStreamObserver<TrafficWatchResponse> call,
-            Executor executor,
+            Subscriber subscriber,
+            PolicyWatches watches,
             WatchScope wanted,
-            TrafficPolicies policies,
-            Supplier<ResponseHeader> reached) {
-        super(call, executor);
+            TrafficWatchRequest request,
+            CompletableFuture<?> loaded,
+            Runnable releaseQuota) {
+        super(subscriber);
+        this.watches = watches;
         this.wanted = wanted;
-        this.policies = policies;
-        this.reached = reached;
+        this.known = request.getKnownMap();
+        this.releaseQuota = releaseQuota;
+        this.sizeBytes = (wanted.services().isEmpty()
+                        ? 5_000
+                        : 550 + 200 * wanted.services().size())
+                + 3 * request.getSerializedSize();
+        await(loaded, () -> {});
     }
 
-    void start() {
-        started = true;
-        wake();
+    WatchScope scope() {
+        return wanted;
     }
 
     void changed(String service) {
         changed.add(service);
-        wake();
+        subscriber().wake();
     }
 
     void allChanged() {
         allChanged = true;
-        wake();
+        subscriber().wake();
     }
 
     @Override
-    protected void release() {
-        sent.clear();
-        changed.clear();
+    public int sizeBytes() {
+        return sizeBytes;
     }
 
     @Override
-    protected void work() {
-        int written = 0;
-        while (started && isWritable()) {
-            if (written++ == MESSAGES_PER_TURN) {
-                wake();
-                return;
-            }
-            TrafficWatchResponse message = next();
-            if (message == null) {
-                return;
-            }
-            call().onNext(message);
+    public void close() {
+        releaseQuota.run();
+        watches.remove(this);
+    }
+
+    @Override
+    public @Nullable ByteString next() {
+        if (isWaiting() || (inStep && !allChanged && changed.isEmpty())) {
+            return null;
         }
-    }
-
-    private @Nullable TrafficWatchResponse next() {
+        TrafficPolicies policies = watches.policies();
         // Read the revision before the policies, so that they show at least this revision.
-        TrafficWatchResponse.Builder message = TrafficWatchResponse.newBuilder().setHeader(reached.get());
+        TrafficWatchResponse.Builder head = TrafficWatchResponse.newBuilder().setHeader(watches.reached());
         if (allChanged) {
             allChanged = false;
             changed.addAll(
@@ -122,55 +131,76 @@ final class PolicyWatch extends ResponseStream<TrafficWatchResponse> {
             }
             changed.addAll(sent.keySet());
         }
-        int bytes = 0;
+
+        ByteString updates = ByteString.EMPTY;
         Iterator<String> names = changed.iterator();
-        while (bytes < MESSAGE_BYTES && names.hasNext()) {
+        while (updates.size() < MESSAGE_BYTES && names.hasNext()) {
             String service = names.next();
             // Remove the name before reading the policy, so that a later change adds it again.
             names.remove();
-            TrafficVersion update = update(service);
-            if (update != null) {
-                message.addPolicies(update);
-                bytes += update.getSerializedSize();
-            }
+            updates = updates.concat(update(policies, service));
         }
         if (!inStep && changed.isEmpty()) {
             inStep = true;
-            message.setInStep(true);
+            known = Map.of();
+            head.setInStep(true);
         }
-        return message.getPoliciesCount() > 0 || message.getInStep() ? message.build() : null;
+        return updates.isEmpty() && !head.getInStep()
+                ? null
+                : head.build().toByteString().concat(updates);
     }
 
-    /** The update to send for a service; null if the subscriber is up to date. */
-    private @Nullable TrafficVersion update(String service) {
+    /** The serialized fields of a response that update a service's policy; empty if the subscriber is up to date. */
+    private ByteString update(TrafficPolicies policies, String service) {
         TrafficVersion now = policies.policyFor(wanted.caller(), wanted.namespace(), service);
-        Sent before = sent.get(service);
         if (now == null) {
-            sent.remove(service);
+            Sent before = sent.remove(service);
             return before == null
-                    ? null
-                    : TrafficVersion.newBuilder()
-                            .setPolicy(TrafficPolicy.newBuilder().setService(service))
-                            .setVersion(before.version)
-                            .setRevision(before.revision)
-                            .setDeleted(true)
-                            .build();
+                    ? ByteString.EMPTY
+                    : TrafficWatchResponse.newBuilder()
+                            .addPolicies(TrafficVersion.newBuilder()
+                                    .setPolicy(TrafficPolicy.newBuilder().setService(service))
+                                    .setVersion(before.version)
+                                    .setRevision(before.revision)
+                                    .setDeleted(true))
+                            .build()
+                            .toByteString();
         }
-        List<Long> followed = new ArrayList<>();
+        List<TrafficVersion> sources = new ArrayList<>(List.of(now));
         ResolvedPolicy resolved = new ResolvedPolicy(now.getPolicy(), other -> {
             TrafficVersion version = policies.policyFor(wanted.caller(), wanted.namespace(), other);
             if (version == null || !wanted.isReadable().test(other)) {
                 return null;
             }
-            followed.add(version.getRevision());
+            sources.add(version);
             return version.getPolicy();
         });
-        Sent after = new Sent(now.getVersion(), now.getRevision(), List.copyOf(followed));
-        if (after.equals(sent.put(service, after))) {
-            return null;
+        Encoded encoded = watches.encoded()
+                .get(
+                        List.copyOf(sources),
+                        () -> encode(
+                                service,
+                                sources.size() == 1
+                                        ? now
+                                        : now.toBuilder()
+                                                .setResolved(resolved.asPolicy())
+                                                .build()));
+        Sent after = new Sent(now.getVersion(), now.getRevision(), encoded.checksum());
+        Sent before = sent.put(service, after);
+        if (before == null && Objects.equals(known.get(service), encoded.checksum())) {
+            return TrafficWatchResponse.newBuilder().addResumed(service).build().toByteString();
         }
-        return followed.isEmpty()
-                ? now
-                : now.toBuilder().setResolved(resolved.asPolicy()).build();
+        return after.equals(before) ? ByteString.EMPTY : encoded.fields();
+    }
+
+    private static Encoded encode(String service, TrafficVersion policy) {
+        long checksum = Checksums.of(policy.toByteString());
+        return new Encoded(
+                TrafficWatchResponse.newBuilder()
+                        .addPolicies(policy)
+                        .putChecksums(service, checksum)
+                        .build()
+                        .toByteString(),
+                checksum);
     }
 }

@@ -2,21 +2,25 @@ package dev.store.server.service.traffic;
 
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.api.v1.TrafficWatchResponse;
+import dev.store.api.v1.ResponseHeader;
+import dev.store.api.v1.TrafficVersion;
+import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.ResponseHeaders;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.subscription.SharedMessages;
+import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.traffic.TrafficPolicies;
-import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Fans out policy changes to this member's watches. A change wakes only the watches that cover its service. */
@@ -29,15 +33,22 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     private record WatchKey(String namespace, String service) {}
 
     private final TrafficPolicies policies;
-    private final Executor executor;
+    private final Records records;
+    private final ResponseHeaders headers;
+    private final Quotas quotas;
+    /** Keyed by a policy and those that were merged into it. */
+    private final SharedMessages<List<TrafficVersion>, PolicyWatch.Encoded> encoded = new SharedMessages<>();
+
     private final ChangeFanOut<WatchKey, PolicyWatch> watches;
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean stopped;
 
-    PolicyWatches(TrafficPolicies policies, Executor executor) {
+    PolicyWatches(TrafficPolicies policies, ServerContext context) {
         this.policies = policies;
-        this.executor = executor;
-        this.watches = new ChangeFanOut<>(executor, this::dispatch, this::dispatchAll);
+        this.records = context.records();
+        this.headers = context.headers();
+        this.quotas = context.quotas();
+        this.watches = new ChangeFanOut<>(context.threads().watches(), this::dispatch, this::dispatchAll);
     }
 
     @Override
@@ -61,67 +72,61 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         watches.subscribers(new WatchKey(place.namespace, "")).forEach(watch -> watch.changed(place.service));
     }
 
-    /**
-     * Starts a watch.
-     *
-     * @param services the services to watch; empty means all
-     */
-    void open(
+    /** Starts a watch. */
+    PolicyWatch open(
             String namespace,
-            List<String> services,
+            TrafficWatchRequest request,
             CanaryCandidate caller,
             Predicate<String> isReadable,
-            ServerCallStreamObserver<TrafficWatchResponse> call,
-            Records records,
-            ResponseHeaders headers) {
-        if (services.size() > Limits.TRAFFIC_WATCH_SERVICES) {
-            throw new StoreException(
-                    ErrorCode.TOO_LARGE,
-                    "services: " + services.size() + " (expected: at most " + Limits.TRAFFIC_WATCH_SERVICES
-                            + ", or none for all)");
-        }
-        if (count.incrementAndGet() > Limits.TRAFFIC_WATCHES) {
-            count.decrementAndGet();
-            throw new StoreException(
-                    ErrorCode.OVERLOADED,
-                    "watches of traffic policies on this member: " + Limits.TRAFFIC_WATCHES
-                            + " (expected: fewer; try another member)");
-        }
-        Set<String> names = services.isEmpty() ? Set.of() : Set.copyOf(services);
+            Subscriber subscriber) {
+        requireAtMostLimit("services", request.getServicesCount(), ", or none for all");
+        requireAtMostLimit("known", request.getKnownCount(), "");
         PolicyWatch watch = new PolicyWatch(
-                call,
-                executor,
-                new PolicyWatch.WatchScope(namespace, names, caller, isReadable),
-                policies,
-                () -> headers.at(records.reached()));
-        List<WatchKey> places = names.isEmpty()
-                ? List.of(new WatchKey(namespace, ""))
-                : names.stream().map(name -> new WatchKey(namespace, name)).toList();
-        watch.listen();
-        var unusedToo = watch.whenClosed().thenRun(() -> {
-            count.decrementAndGet();
-            leave(places, watch);
-        });
-        var unused = records.fresh(FROM_MEMORY).whenComplete((revision, failure) -> {
-            if (failure != null) {
-                watch.fail(GrpcErrors.fromGrpc(failure));
-                return;
-            }
-            places.forEach(place -> watches.subscribe(place, watch));
-            if (watch.whenClosed().isDone()) {
-                leave(places, watch);
-                return;
-            }
-            // Start after subscribing, so that no change is missed in between.
-            watch.start();
-            if (stopped) {
-                watch.fail(stopping());
-            }
-        });
+                subscriber,
+                this,
+                new PolicyWatch.WatchScope(namespace, Set.copyOf(request.getServicesList()), caller, isReadable),
+                request,
+                records.fresh(FROM_MEMORY),
+                quotas.watch(namespace));
+        count.incrementAndGet();
+        forEachKey(watch, key -> watches.subscribe(key, watch));
+        if (stopped) {
+            subscriber.fail(stopping());
+        }
+        return watch;
     }
 
-    private void leave(List<WatchKey> places, PolicyWatch watch) {
-        places.forEach(place -> watches.unsubscribe(place, watch));
+    private static void requireAtMostLimit(String field, int size, String alternative) {
+        if (size > Limits.TRAFFIC_WATCH_SERVICES) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    field + ": " + size + " (expected: at most " + Limits.TRAFFIC_WATCH_SERVICES + alternative + ")");
+        }
+    }
+
+    void remove(PolicyWatch watch) {
+        count.decrementAndGet();
+        forEachKey(watch, key -> watches.unsubscribe(key, watch));
+    }
+
+    private static void forEachKey(PolicyWatch watch, Consumer<WatchKey> action) {
+        PolicyWatch.WatchScope scope = watch.scope();
+        for (String service : scope.services().isEmpty() ? Set.of("") : scope.services()) {
+            action.accept(new WatchKey(scope.namespace(), service));
+        }
+    }
+
+    TrafficPolicies policies() {
+        return policies;
+    }
+
+    SharedMessages<List<TrafficVersion>, PolicyWatch.Encoded> encoded() {
+        return encoded;
+    }
+
+    /** A header with the revision that the view has reached. */
+    ResponseHeader reached() {
+        return headers.at(records.reached());
     }
 
     int count() {
@@ -130,7 +135,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
 
     /** Closes all current watches. */
     void closeAll(StoreException cause) {
-        watches.forEach(watch -> watch.fail(cause));
+        watches.forEach(watch -> watch.subscriber().fail(cause));
     }
 
     /** Closes all current and future watches. */

@@ -20,12 +20,15 @@ import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.subscription.SingleSubscriptionStream;
+import dev.store.server.core.subscription.Subscriber;
+import dev.store.server.core.subscription.Topic;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** The {@code store.v1.Traffic} service: gets, watches and explains traffic policies. */
 final class TrafficService {
@@ -46,7 +49,7 @@ final class TrafficService {
     private final ResponseHeaders headers;
     private final RouteExplainer explainer;
     private final PolicyWatches watches;
-    private final Quotas quotas;
+    private final Executor executor;
 
     TrafficService(
             TrafficPolicies policies,
@@ -54,8 +57,8 @@ final class TrafficService {
             ResponseHeaders headers,
             RouteExplainer explainer,
             PolicyWatches watches,
-            Quotas quotas) {
-        this.quotas = quotas;
+            Executor executor) {
+        this.executor = executor;
         this.policies = policies;
         this.records = records;
         this.headers = headers;
@@ -81,25 +84,29 @@ final class TrafficService {
                         TrafficGrpc.getExplainMethod(),
                         MethodPermission.read(KIND, request -> entry(request.getService())),
                         this::explain)
-                .serve(TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> {
-                    for (int i = 0; i < request.getServicesCount(); i++) {
-                        service("services[" + i + "]", request.getServices(i));
-                    }
-                    CanaryCandidate subscriber = request.hasCaller()
-                            ? CanaryCandidate.ofTrafficCaller(request.getCaller(), caller.address())
-                            : CanaryCandidate.UNKNOWN;
-                    quotas.countCallAsWatch(caller.namespace());
-                    watches.open(
-                            caller.namespace(),
-                            request.getServicesList(),
-                            subscriber,
-                            explainer.readableServices(
-                                    caller, TrafficGrpc.getWatchMethod().getFullMethodName()),
-                            call,
-                            records,
-                            headers);
-                })
+                .serveEncoded(
+                        TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> new SingleSubscriptionStream(
+                                        call, executor, null)
+                                .start(stream -> watch(caller, request, stream)))
                 .bound();
+    }
+
+    Topic<TrafficWatchRequest> topic() {
+        return new Topic<>(TrafficGrpc.getWatchMethod(), WATCH, this::watch);
+    }
+
+    private PolicyWatch watch(Caller caller, TrafficWatchRequest request, Subscriber subscriber) {
+        for (int i = 0; i < request.getServicesCount(); i++) {
+            service("services[" + i + "]", request.getServices(i));
+        }
+        return watches.open(
+                caller.namespace(),
+                request,
+                request.hasCaller()
+                        ? CanaryCandidate.ofTrafficCaller(request.getCaller(), caller.address())
+                        : CanaryCandidate.UNKNOWN,
+                explainer.readableServices(caller, TrafficGrpc.getWatchMethod().getFullMethodName()),
+                subscriber);
     }
 
     private CompletableFuture<TrafficGetResponse> get(Caller caller, TrafficGetRequest request) {

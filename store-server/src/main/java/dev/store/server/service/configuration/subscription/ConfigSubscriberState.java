@@ -34,18 +34,18 @@ final class ConfigSubscriberState {
     private final String namespace;
     private final ConfigInstance description;
     private final CanaryCandidate instance;
-    private final Set<EntryName> entries = new HashSet<>();
-    private final Set<EntryName> groups = new HashSet<>();
+    private final Set<EntryName> entries = new HashSet<>(2);
+    private final Set<EntryName> groups = new HashSet<>(2);
     private final boolean withJson;
     private final Runnable onWork;
     private final Runnable onStop;
 
-    private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Batch> waiting = new ArrayDeque<>(1);
     private boolean lagged;
 
-    private final Map<EntryName, Long> sent = new ConcurrentHashMap<>();
-    private final Map<EntryName, Running> running = new ConcurrentHashMap<>();
-    private final Map<EntryName, Long> known = new HashMap<>();
+    private final Map<EntryName, Long> sent = new ConcurrentHashMap<>(1);
+    private final Map<EntryName, Running> running = new ConcurrentHashMap<>(1);
+    private final Map<EntryName, Long> known = new HashMap<>(2);
 
     /**
      * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.

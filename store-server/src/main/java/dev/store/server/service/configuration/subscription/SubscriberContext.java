@@ -25,6 +25,7 @@ public record SubscriberContext(
         Records records,
         ResponseHeaders headers,
         JsonCache json,
+        ChangeEncoder encoder,
         LongSupplier clock,
         Quotas quotas) {
     /**
@@ -44,7 +45,12 @@ public record SubscriberContext(
         return newest().copy()
                 .completeOnTimeout(0L, MAJORITY_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(noMajority -> 0L)
-                .thenCompose(caughtUp -> records.fresh(serializable(revision)));
+                .thenCompose(caughtUp -> reached(revision));
+    }
+
+    /** Completes once the view is loaded and shows at least this revision. */
+    CompletableFuture<Long> reached(long revision) {
+        return records.fresh(serializable(revision));
     }
 
     /** Completes once the view shows every write that was acknowledged before the call. */

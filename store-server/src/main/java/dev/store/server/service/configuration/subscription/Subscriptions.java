@@ -1,8 +1,5 @@
 package dev.store.server.service.configuration.subscription;
 
-import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.service.configuration.request.EntryName;
@@ -28,22 +25,8 @@ public final class Subscriptions implements ConfigView.Listener {
     private final Map<EntryName, Set<ConfigSubscriberState>> byGroup = new ConcurrentHashMap<>();
 
     private final Set<ConfigSubscriberState> all = ConcurrentHashMap.newKeySet();
-    private final int maxSubscribers;
 
-    public Subscriptions() {
-        this(Limits.CONFIG_SUBSCRIPTIONS_PER_MEMBER);
-    }
-
-    Subscriptions(int maxSubscribers) {
-        this.maxSubscribers = maxSubscribers;
-    }
-
-    /** Adds a subscriber. Fails with {@code OVERLOADED} if there are too many. */
     void add(ConfigSubscriberState subscriber) {
-        if (all.size() >= maxSubscribers) {
-            throw new StoreException(
-                    ErrorCode.OVERLOADED, "subscriptions: " + maxSubscribers + " (expected: fewer on this member)");
-        }
         all.add(subscriber);
         subscriber.entries().forEach(name -> join(byEntry, name, subscriber));
         subscriber.groups().forEach(name -> join(byGroup, name, subscriber));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The mutable records of one service and its instances. Used only by the view thread. */
 final class ServiceRecords {
     /** This object, its snapshot with the summary, and their entries in the view's maps. */
-    private static final int SIZE_BYTES = 480;
+    private static final int SIZE_BYTES = 512;
 
     private static final LiveInstance[] NO_INSTANCES = {};
 

@@ -13,16 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable snapshot of a service at the revision of its last change. Messages that go to many clients are encoded
  * once.
- *
- * <p>It also caches the encoded difference from the previous snapshot, which is what nearly all watchers need.
  */
 public final class ServiceSnapshot {
     private final List<LiveInstance> instances;
     private final boolean hasActiveChecks;
     private final CacheBudget cache;
     private final ServiceSummary summary;
+    private final ServiceVersion version;
     private volatile @Nullable ByteString plainResponse;
-    private volatile @Nullable SnapshotChange change;
     private volatile @Nullable ResolvedService known;
 
     /**
@@ -35,6 +33,7 @@ public final class ServiceSnapshot {
         this.instances = instances;
         this.hasActiveChecks = hasActiveChecks;
         this.cache = cache;
+        this.version = new ServiceVersion(instances, summary);
     }
 
     public String name() {
@@ -153,19 +152,8 @@ public final class ServiceSnapshot {
         return bytes;
     }
 
-    /** The messages for a watcher whose last snapshot is {@code before}, or that has none yet. */
-    public SnapshotChange changeFrom(@Nullable ServiceSnapshot before) {
-        SnapshotChange known = change;
-        if (known != null && known.before() == before) {
-            return known;
-        }
-        SnapshotChange made = SnapshotChange.between(before, this);
-        // Caching one difference is enough, because nearly all watchers have the same previous snapshot. Clear the
-        // previous snapshot's cache, which would otherwise keep a chain of old snapshots alive.
-        if (before != null) {
-            before.change = null;
-        }
-        change = made;
-        return made;
+    /** The service as watchers get it. */
+    public ServiceVersion version() {
+        return version;
     }
 }

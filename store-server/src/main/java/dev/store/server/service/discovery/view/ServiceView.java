@@ -46,6 +46,8 @@ public final class ServiceView implements RecordView {
     private final List<ServiceDirectory.ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final ViewMemory memory = ViewMemory.part("services and their instances", 3);
     private final CacheBudget cache = new CacheBudget(memory::cacheBytes);
+    private final ServiceHistory history =
+            new ServiceHistory(Runtime.getRuntime().maxMemory() / 64);
     private long heldBytes;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
@@ -85,12 +87,12 @@ public final class ServiceView implements RecordView {
         }
     }
 
-    public ServiceView(ServiceDirectory.ChangeListener first) {
-        listeners.add(first);
+    public ServiceView(ServiceDirectory.ChangeListener... listeners) {
+        this.listeners.addAll(List.of(listeners));
     }
 
     /** Adds a change listener. */
-    void follow(ServiceDirectory.ChangeListener listener) {
+    public void follow(ServiceDirectory.ChangeListener listener) {
         listeners.add(listener);
     }
 
@@ -139,6 +141,11 @@ public final class ServiceView implements RecordView {
                         .filter(visible.services::containsKey)
                         .sorted()
                         .toList();
+    }
+
+    /** The recent versions of services. */
+    public ServiceHistory history() {
+        return history;
     }
 
     /** Names of the namespaces that have services. */
@@ -221,6 +228,7 @@ public final class ServiceView implements RecordView {
     public void loading() {
         // A reload needs the memory.
         clearCache();
+        history.clear();
         loading = new HashMap<>();
     }
 
@@ -310,6 +318,10 @@ public final class ServiceView implements RecordView {
         heldBytes -= service == null ? 0 : service.sizeBytes();
         ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision, visible.nodes);
         heldBytes += service == null ? 0 : service.sizeBytes();
+        ServiceSnapshot replaced = visible.get(name);
+        if (replaced != null) {
+            history.add(namespace, replaced.version(), snapshot == null ? List.of() : snapshot.instances());
+        }
         visible.set(name, snapshot, keys);
         if (snapshot == null) {
             services.remove(name);

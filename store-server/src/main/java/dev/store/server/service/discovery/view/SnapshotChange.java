@@ -4,51 +4,55 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.store.api.v1.WatchServicesResponse;
+import dev.store.server.core.subscription.Checksums;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The difference between two snapshots of a service, as encoded watch messages.
+ * The difference between two versions of a service.
  *
- * @param before the snapshot that the watcher has; null if it has none
- * @param messages encoded {@link WatchServicesResponse}s, in order
+ * @param before the version that the watcher has; null if it has none
  */
-public record SnapshotChange(@Nullable ServiceSnapshot before, List<ByteString> messages) {
+public record SnapshotChange(@Nullable ServiceVersion before, ServiceVersion after) {
     /** A new message is started beyond this size, which bounds the size of each message. */
     private static final int MESSAGE_BYTES = 256 * 1024;
 
-    static SnapshotChange between(@Nullable ServiceSnapshot before, ServiceSnapshot after) {
-        Messages messages = new Messages(after.lastChange());
-        List<LiveInstance> old = before == null ? List.of() : before.instances();
-        int at = 0;
-        for (LiveInstance instance : after.instances()) {
-            while (at < old.size() && old.get(at).key().compareTo(instance.key()) < 0) {
-                messages.removed(old.get(at++));
-            }
-            boolean was = at < old.size() && old.get(at).key().equals(instance.key());
-            if (!was || !old.get(at).hasSameVisibleState(instance)) {
-                messages.instance(instance);
-            }
-            at += was ? 1 : 0;
+    /** The difference as serialized {@link WatchServicesResponse}s, in order. */
+    public List<ByteString> messages() {
+        Messages messages = new Messages(after.revision());
+        long[] sum = {before == null ? 0 : before.instanceSum()};
+        ServiceVersion.forEachDifference(
+                before == null ? List.of() : before.instances(), after.instances(), (old, now) -> {
+                    sum[0] += checksum(now) - checksum(old);
+                    if (now == null) {
+                        messages.removed(Objects.requireNonNull(old));
+                    } else if (old == null || !old.hasSameVisibleState(now)) {
+                        messages.instance(now);
+                    }
+                });
+        after.setInstanceSum(sum[0]);
+        if (before == null
+                || before.instanceSum() != sum[0]
+                || !before.summary().equals(after.summary())) {
+            messages.head.addServices(after.summary()).setChecksum(after.checksum());
         }
-        while (at < old.size()) {
-            messages.removed(old.get(at++));
-        }
-        if (before == null || !before.summary().equals(after.summary())) {
-            messages.head.addServices(after.summary());
-        }
-        return new SnapshotChange(before, messages.finish());
+        return messages.finish();
+    }
+
+    private static long checksum(@Nullable LiveInstance instance) {
+        return instance == null ? 0 : Checksums.of(instance.encoded());
     }
 
     /** The messages that announce the deletion of a service. */
-    public static List<ByteString> deleted(ServiceSnapshot before, long revision) {
+    public static List<ByteString> deleted(ServiceVersion before, long revision) {
         Messages messages = new Messages(revision);
         before.instances().forEach(messages::removed);
-        messages.head.addServicesRemoved(before.name());
+        messages.head.addServicesRemoved(before.summary().getService());
         return messages.finish();
     }
 

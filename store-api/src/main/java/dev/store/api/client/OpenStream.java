@@ -1,0 +1,123 @@
+package dev.store.api.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+
+/** A streaming call to one member, which records that member's failures. */
+final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Stream<Q> {
+    private final Endpoint endpoint;
+    private final ManagedChannel channel;
+    private final ClientCall<Q, R> call;
+    private final Calls.StreamListener<R> listener;
+
+    /** Whether a message has arrived. Used only by gRPC's callbacks, which run one at a time. */
+    private boolean responded;
+
+    /** Set before the call is cancelled, because gRPC throws if a cancelled call is written to. */
+    @GuardedBy("this")
+    private boolean ended;
+
+    /** Whether this client ended the call, so that its error says nothing about the member. */
+    private volatile boolean canceled;
+
+    /** Whether the call was ended because the client has moved to another member. */
+    private volatile boolean moved;
+
+    /** Whether the call is a stream. A long poll stays where it is until it completes. */
+    private final boolean movable;
+
+    @GuardedBy("this")
+    private Runnable unregister = () -> {};
+
+    OpenStream(Endpoint endpoint, MethodDescriptor<Q, R> method, Calls.StreamListener<R> listener) {
+        this.endpoint = endpoint;
+        this.channel = endpoint.channel();
+        this.call = channel.newCall(method, CallOptions.DEFAULT);
+        this.listener = listener;
+        this.movable = method.getType() != MethodDescriptor.MethodType.UNARY;
+    }
+
+    void open() {
+        call.start(this, new Metadata());
+        call.request(1);
+        synchronized (this) {
+            if (movable && !ended) {
+                unregister = endpoint.onLeave(() -> {
+                    moved = true;
+                    cancel();
+                });
+            }
+        }
+    }
+
+    @Override
+    public synchronized void send(Q message) {
+        if (!ended) {
+            call.sendMessage(message);
+        }
+    }
+
+    @Override
+    public synchronized void halfClose() {
+        if (!ended) {
+            call.halfClose();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        canceled = true;
+        end("canceled by the caller");
+    }
+
+    @Override
+    public void leave() {
+        // Mark the failure now, because the caller picks another member next.
+        endpoint.failed(ErrorCode.DEADLINE_EXCEEDED, channel);
+        canceled = true;
+        end("no response");
+    }
+
+    private void end(String why) {
+        synchronized (this) {
+            ended = true;
+        }
+        call.cancel(why, null);
+    }
+
+    @Override
+    public void onMessage(R message) {
+        if (!responded) {
+            responded = true;
+            endpoint.succeeded();
+        }
+        listener.onMessage(message);
+        call.request(1);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        synchronized (this) {
+            ended = true;
+            unregister.run();
+        }
+        if (status.isOk() || moved) {
+            listener.onEnd(null);
+            return;
+        }
+        StoreException error = StatusTranslator.of(
+                status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
+        if (!canceled) {
+            endpoint.failed(error.code(), channel);
+        }
+        listener.onEnd(error);
+    }
+}

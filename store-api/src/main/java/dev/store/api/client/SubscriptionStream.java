@@ -1,0 +1,206 @@
+package dev.store.api.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.SubscribeRequest;
+import dev.store.api.v1.SubscribeResponse;
+import dev.store.api.v1.SubscriptionCommand;
+import dev.store.api.v1.SubscriptionError;
+import dev.store.api.v1.SubscriptionUpdate;
+import dev.store.api.v1.SubscriptionsGrpc;
+import io.grpc.ManagedChannel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of {@code Subscriptions.Subscribe}, which ends with its last subscription. Thread-safe.
+ *
+ * <p>Only the timer thread opens the call and writes to it. That keeps commands in order without a lock around gRPC,
+ * and keeps the call out of the gRPC context of whichever request happened to start the first subscription.
+ */
+final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse> {
+    /** Commands within this time share a request. */
+    private static final long LINGER_NANOS = 1_000_000L;
+    /** A request is larger only if it holds a single command. */
+    private static final int REQUEST_BYTES = 32 * 1024;
+    /** How long the client does without the method after a member has refused it. */
+    private static final long FALLBACK_NANOS = 60_000_000_000L;
+
+    private final Endpoint endpoint;
+    private final ManagedChannel channel;
+    private final Timer timer;
+
+    @GuardedBy("this")
+    private final Map<Long, SharedSubscription<?, ?>> subscriptions = new LinkedHashMap<>();
+
+    /** A flush is scheduled whenever this list is not empty. */
+    @GuardedBy("this")
+    private List<SubscriptionCommand> unsent = new ArrayList<>();
+
+    /** The token that authenticates the call; null without one, or if a login was still in flight. */
+    @GuardedBy("this")
+    private @Nullable String token;
+
+    @GuardedBy("this")
+    private long lastId;
+
+    @GuardedBy("this")
+    private boolean ended;
+
+    /** Whether the call has ended in such a way that subscriptions need streams of their own. */
+    @GuardedBy("this")
+    private boolean refused;
+
+    @GuardedBy("this")
+    private long endedAtNanos;
+
+    private volatile @Nullable OpenStream<SubscribeRequest, SubscribeResponse> call;
+
+    SubscriptionStream(Endpoint endpoint, ManagedChannel channel, @Nullable String token, Timer timer) {
+        this.endpoint = endpoint;
+        this.channel = channel;
+        this.token = token;
+        this.timer = timer;
+    }
+
+    /** Whether a new subscription belongs here. A rotated token may have other permissions, and needs a new stream. */
+    synchronized boolean accepts(ManagedChannel wanted, @Nullable String currentToken) {
+        token = token == null ? currentToken : token;
+        return wanted == channel
+                && Objects.equals(token, currentToken)
+                && (refused ? System.nanoTime() - endedAtNanos < FALLBACK_NANOS : hasRoom());
+    }
+
+    @GuardedBy("this")
+    private boolean hasRoom() {
+        return !ended && subscriptions.size() < Limits.SUBSCRIPTIONS_PER_STREAM;
+    }
+
+    /** Starts a subscription. Returns false if it needs another shared stream. */
+    boolean add(SharedSubscription<?, ?> subscription) {
+        long id = 0;
+        synchronized (this) {
+            if (hasRoom()) {
+                id = ++lastId;
+                subscriptions.put(id, subscription);
+            } else if (!refused) {
+                return false;
+            }
+        }
+        if (id == 0) {
+            subscription.fallBack();
+        } else {
+            subscription.start(this, id);
+        }
+        return true;
+    }
+
+    void send(SubscriptionCommand command) {
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            if (command.hasCancel()) {
+                subscriptions.remove(command.getId());
+            }
+            unsent.add(command);
+            if (unsent.size() > 1) {
+                return;
+            }
+        }
+        timer.after(LINGER_NANOS, this::flush);
+    }
+
+    private void flush() {
+        List<SubscriptionCommand> commands;
+        synchronized (this) {
+            commands = unsent;
+            unsent = new ArrayList<>();
+        }
+        if (closeIfUnused()) {
+            return;
+        }
+        OpenStream<SubscribeRequest, SubscribeResponse> open = call;
+        if (open == null) {
+            open = new OpenStream<>(endpoint, SubscriptionsGrpc.getSubscribeMethod(), this);
+            call = open;
+            open.open();
+        }
+        SubscribeRequest.Builder request = SubscribeRequest.newBuilder();
+        int bytes = 0;
+        for (SubscriptionCommand command : commands) {
+            if (bytes > 0 && bytes + command.getSerializedSize() > REQUEST_BYTES) {
+                open.send(request.build());
+                request.clear();
+                bytes = 0;
+            }
+            request.addCommands(command);
+            bytes += command.getSerializedSize();
+        }
+        open.send(request.build());
+    }
+
+    private boolean closeIfUnused() {
+        synchronized (this) {
+            if (!subscriptions.isEmpty()) {
+                return false;
+            }
+            ended = true;
+        }
+        OpenStream<?, ?> open = call;
+        if (open != null) {
+            open.cancel();
+        }
+        return true;
+    }
+
+    @Override
+    public void onMessage(SubscribeResponse response) {
+        for (SubscriptionUpdate update : response.getUpdatesList()) {
+            SharedSubscription<?, ?> subscription;
+            synchronized (this) {
+                subscription =
+                        update.hasError() ? subscriptions.remove(update.getId()) : subscriptions.get(update.getId());
+            }
+            if (subscription != null && update.hasError()) {
+                StoreException error = exception(update.getError());
+                endpoint.failed(error.code(), channel);
+                closeIfUnused();
+                subscription.ended(error);
+            } else if (subscription != null) {
+                subscription.received(update);
+            }
+        }
+    }
+
+    private static StoreException exception(SubscriptionError error) {
+        ErrorCode code = Arrays.stream(ErrorCode.values())
+                .filter(known -> known.name().equals(error.getReason()))
+                .findAny()
+                .orElse(ErrorCode.INTERNAL);
+        return new StoreException(code, error.getMessage(), error.getMetadataMap(), null);
+    }
+
+    @Override
+    public void onEnd(@Nullable StoreException error) {
+        // On streams of their own, a request that is too large fails only the subscription that has sent it.
+        boolean fallsBack =
+                error != null && (error.code() == ErrorCode.UNIMPLEMENTED || error.code() == ErrorCode.TOO_LARGE);
+        List<SharedSubscription<?, ?>> open;
+        synchronized (this) {
+            ended = true;
+            refused = fallsBack;
+            endedAtNanos = System.nanoTime();
+            open = List.copyOf(subscriptions.values());
+            subscriptions.clear();
+        }
+        open.forEach(fallsBack ? SharedSubscription::fallBack : subscription -> subscription.ended(error));
+    }
+}

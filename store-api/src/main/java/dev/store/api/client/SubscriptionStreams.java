@@ -1,0 +1,49 @@
+package dev.store.api.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Assigns a client's subscriptions to shared streams. A client normally has only one of them. Thread-safe. */
+final class SubscriptionStreams {
+    private static final long FIRST_DELAY_NANOS = 50_000_000L;
+    private static final long LONGEST_DELAY_NANOS = 2_000_000_000L;
+
+    private final ClientContext client;
+    /** Differs between clients, so that they do not retry together. */
+    private final double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1);
+
+    /** The stream that takes new subscriptions. Earlier ones stay open for as long as they have any. */
+    @GuardedBy("this")
+    private @Nullable SubscriptionStream newest;
+
+    SubscriptionStreams(ClientContext client) {
+        this.client = client;
+    }
+
+    <Q, R> Calls.Stream<Q> subscribe(MethodDescriptor<Q, R> method, Q request, Calls.StreamListener<R> listener) {
+        Endpoint endpoint = client.endpoints().pick(null);
+        ManagedChannel channel = endpoint.channel();
+        String token = endpoint.token();
+        SharedSubscription<Q, R> subscription = new SharedSubscription<>(endpoint, method, request, listener);
+        while (!stream(endpoint, channel, token).add(subscription)) {
+            // The stream has just ended or become full.
+        }
+        return subscription;
+    }
+
+    private synchronized SubscriptionStream stream(Endpoint endpoint, ManagedChannel channel, @Nullable String token) {
+        if (newest == null || !newest.accepts(channel, token)) {
+            newest = new SubscriptionStream(endpoint, channel, token, client.timer());
+        }
+        return newest;
+    }
+
+    Duration delay(int failures) {
+        long bound = Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.max(0, Math.min(failures, 10)));
+        return Duration.ofNanos((long) (bound * jitter));
+    }
+}

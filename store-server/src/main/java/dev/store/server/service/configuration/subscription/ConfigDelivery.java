@@ -1,0 +1,210 @@
+package dev.store.server.service.configuration.subscription;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigAck;
+import dev.store.api.v1.ConfigChangeKind;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigSubscribeResponse;
+import dev.store.api.v1.ConfigSubscription;
+import dev.store.raft.Caller;
+import dev.store.server.core.subscription.Subscriber;
+import dev.store.server.core.subscription.Subscription;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the changes that are queued for one configuration subscriber into messages. Under backpressure, they stay in the
+ * bounded queue of its {@link ConfigSubscriberState}.
+ */
+public final class ConfigDelivery extends Subscription {
+    private static final int MESSAGE_BYTES = 1 << 20;
+
+    private final SubscriberContext context;
+    private final Runnable releaseQuota;
+    private final boolean acceptsGzip;
+    private final int sizeBytes;
+    /** Null until the view is recent enough. */
+    private @Nullable ConfigSubscriberState subscriber;
+
+    private boolean snapshotEndSent;
+    private long reached;
+    private DeliveryPlan.Trigger occasion = DeliveryPlan.Trigger.BEGIN;
+    private Iterator<EntryState> states = List.<EntryState>of().iterator();
+    /** The versions of one entry to send next, in order. */
+    private final ArrayDeque<ChangeEncoder.Encoded> ready = new ArrayDeque<>(1);
+
+    /** @param onStop runs when the node stops, or has lost its leader */
+    public ConfigDelivery(
+            SubscriberContext context, Caller caller, ConfigSubscription request, Subscriber stream, Runnable onStop) {
+        super(stream);
+        ConfigRequests.subscription(request);
+        ConfigSubscriberState made =
+                new ConfigSubscriberState(caller.in(request.getNamespace()), request, stream::wake, onStop);
+        this.context = context;
+        this.acceptsGzip = request.getAcceptGzip();
+        this.sizeBytes =
+                1_400 + 500 * (request.getEntriesCount() + request.getGroupsCount()) + 3 * request.getSerializedSize();
+        CompletableFuture<Long> fresh = request.getSerializable()
+                ? context.reached(request.getAtLeastRevision())
+                : context.fresh(request.getAtLeastRevision());
+        this.releaseQuota = context.quotas().watch(made.namespace());
+        await(fresh, () -> {
+            if (made.isAheadOf(context.view())) {
+                // Either this member lags behind the previous one, or the known versions are gone. A linearizable read
+                // tells which.
+                CompletableFuture<Long> newest = context.newest();
+                await(newest, () -> begin(made, newest.join()));
+            } else {
+                begin(made, fresh.join());
+            }
+        });
+    }
+
+    private void begin(ConfigSubscriberState made, long startRevision) {
+        context.view().withStableState(revision -> {
+            // Later changes are queued for the subscriber. The current state is sent first.
+            context.subscriptions().add(made);
+            subscriber = made;
+            reached = Math.max(revision, startRevision);
+            states = made.currentStates(context.view()).iterator();
+        });
+    }
+
+    @Override
+    public int sizeBytes() {
+        return sizeBytes;
+    }
+
+    @Override
+    public void close() {
+        releaseQuota.run();
+        if (subscriber != null) {
+            context.subscriptions().remove(subscriber);
+        }
+        ready.clear();
+    }
+
+    @Override
+    public void acknowledge(ConfigAck ack) {
+        ConfigSubscriberState running = subscriber;
+        if (running == null) {
+            throw ConfigRequests.invalid("request", "ack", "a start request before any ack");
+        }
+        ConfigRequests.entry(running.namespace(), ack.getKey());
+        Long sent = running.knownVersion(EntryName.of(running.namespace(), ack.getKey()));
+        if (sent == null || ack.getVersion() <= 0) {
+            throw ConfigRequests.invalid(
+                    "ack",
+                    ack.getKey().getGroup() + "/" + ack.getKey().getName() + " version " + ack.getVersion(),
+                    "a version that was sent");
+        }
+        running.acknowledged(
+                ack.toBuilder()
+                        .setFailure(ConfigRequests.sanitize(ack.getFailure()))
+                        .build(),
+                context.clock().getAsLong());
+    }
+
+    @Override
+    public @Nullable ByteString next() {
+        return isWaiting() || subscriber == null ? null : nextMessage(subscriber);
+    }
+
+    private @Nullable ByteString nextMessage(ConfigSubscriberState running) {
+        ByteString changes = ByteString.EMPTY;
+        boolean inStep = false;
+        int bytes = 0;
+        while (bytes < MESSAGE_BYTES && !inStep && !isWaiting()) {
+            if (!ready.isEmpty()) {
+                ChangeEncoder.Encoded change = ready.remove();
+                changes = changes.concat(change.field());
+                bytes += change.plainBytes();
+            } else if (states.hasNext()) {
+                plan(running, states.next());
+            } else if (!snapshotEndSent) {
+                snapshotEndSent = true;
+                inStep = true;
+            } else if (!changes.isEmpty() || !nextStates(running)) {
+                // Each message holds the changes of only one revision.
+                break;
+            }
+        }
+        if (changes.isEmpty() && !inStep) {
+            return null;
+        }
+        return ConfigSubscribeResponse.newBuilder()
+                .setHeader(context.headers().at(reached))
+                .setInStep(inStep)
+                .build()
+                .toByteString()
+                .concat(changes);
+    }
+
+    private boolean nextStates(ConfigSubscriberState running) {
+        if (running.takeLagged()) {
+            occasion = DeliveryPlan.Trigger.LAGGED;
+            context.view().withStableState(revision -> {
+                // The current state includes the changes queued meanwhile. They are recognized as already sent later.
+                reached = Math.max(reached, revision);
+                states = running.currentStates(context.view()).iterator();
+            });
+            return true;
+        }
+        ConfigSubscriberState.Batch batch = running.next();
+        if (batch == null) {
+            return false;
+        }
+        // After a lag, the queue may still hold a state that is older than the one just sent.
+        occasion = DeliveryPlan.Trigger.CHANGED;
+        boolean overtaken = batch.revision() <= reached;
+        reached = Math.max(reached, batch.revision());
+        states = overtaken ? List.<EntryState>of().iterator() : batch.states().iterator();
+        return true;
+    }
+
+    private void plan(ConfigSubscriberState running, EntryState state) {
+        DeliveryPlan plan = DeliveryPlan.of(state, running.instance(), running.knownVersion(state.name()), occasion);
+        if (plan.nothing()) {
+            return;
+        }
+        ConfigChangeKind kind = Objects.requireNonNull(plan.kind());
+        running.sent(state.name(), plan.number());
+        EntryVersion version = plan.version();
+        if (version == null) {
+            ready.add(change(
+                    running,
+                    ConfigEntry.newBuilder()
+                            .setKey(state.name().toKey())
+                            .setDeleted(true)
+                            .build(),
+                    kind));
+            return;
+        }
+        if (plan.from() == 0 && (version.cached() || version.entry().getSizeBytes() == 0)) {
+            ready.add(change(running, version.entry(), kind));
+            return;
+        }
+        CompletableFuture<SubscriberContext.History> history = context.history(state.name(), plan, reached);
+        await(history, () -> {
+            SubscriberContext.History found = history.join();
+            ConfigChangeKind why = found.gap() ? ConfigChangeKind.CONFIG_CHANGE_KIND_GAP : kind;
+            found.entries().forEach(entry -> ready.add(change(running, entry, why)));
+            if (found.entries().isEmpty()) {
+                // Retention has already deleted the version, so restart from the current state.
+                running.markLagged();
+            }
+        });
+    }
+
+    private ChangeEncoder.Encoded change(ConfigSubscriberState running, ConfigEntry entry, ConfigChangeKind kind) {
+        return context.encoder().encode(entry, kind, running.withJson(), acceptsGzip);
+    }
+}

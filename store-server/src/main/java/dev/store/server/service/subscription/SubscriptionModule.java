@@ -1,0 +1,83 @@
+package dev.store.server.service.subscription;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.SubscribeRequest;
+import dev.store.api.v1.SubscribeResponse;
+import dev.store.api.v1.SubscriptionsGrpc;
+import dev.store.raft.Caller;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.EncodedMarshaller;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.module.ServerModule;
+import io.grpc.MethodDescriptor;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The server module for {@code store.v1.Subscriptions}. */
+public final class SubscriptionModule implements ServerModule {
+    private final Supplier<Topics> topics;
+    private final Set<MultiplexedStream> streams = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopped;
+
+    /** @param topics called after the modules that provide them have been opened */
+    public SubscriptionModule(Supplier<Topics> topics) {
+        this.topics = topics;
+    }
+
+    @Override
+    public void open(ServerContext context, Ports ports) {
+        MultiplexedStream.Dependencies shared = new MultiplexedStream.Dependencies(
+                topics.get(),
+                context.authorizer(),
+                ports.grpc().calls(),
+                context.threads().watches(),
+                System::nanoTime);
+        MethodDescriptor<SubscribeRequest, SubscribeResponse> generated = SubscriptionsGrpc.getSubscribeMethod();
+        MethodDescriptor<SubscribeRequest, UpdateFrame> method = generated.toBuilder(
+                        generated.getRequestMarshaller(),
+                        new EncodedMarshaller<>(UpdateFrame::size, UpdateFrame::writeTo))
+                .build();
+        // The stream checks the permissions of each subscription. The authorizer still checks the records in every
+        // response, and closes the stream when the caller loses a permission.
+        ports.grpc()
+                .add(new ServiceMethods(SubscriptionsGrpc.getServiceDescriptor(), Caller.STORE)
+                        .open(
+                                method,
+                                MethodPermission.anyPermission(),
+                                (caller, call) -> start(new MultiplexedStream(call, caller, shared)))
+                        .bound());
+    }
+
+    private MultiplexedStream start(MultiplexedStream stream) {
+        stream.start();
+        streams.add(stream);
+        var unused = stream.whenClosed().thenRun(() -> streams.remove(stream));
+        if (stopped) {
+            stream.stop();
+        }
+        return stream;
+    }
+
+    @Override
+    public void measure(MetricsCollector metrics) {
+        metrics.gauge(
+                "store_subscription_streams",
+                "Number of multiplexed subscription streams on this member. A Java application has one.",
+                streams.size());
+    }
+
+    @Override
+    public void onLeaderLost(StoreException cause) {
+        streams.forEach(stream -> stream.fail(cause));
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        streams.forEach(MultiplexedStream::stop);
+    }
+}
