@@ -43,6 +43,15 @@ public interface MemberCalls {
     /** Leader only: renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
 
+    /**
+     * Leader only: renews leases, and counts the requester's term towards the confirmation of leadership, as {@link #readIndex} does.
+     *
+     * @param asker the requesting member and its term, sampled after the keepalives arrived
+     */
+    default CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
+        return keepAlive(namespace, leaseIds);
+    }
+
     /** Leader only: returns the remaining TTL of a lease. */
     CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId);
 

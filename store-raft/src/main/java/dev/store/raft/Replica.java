@@ -7,8 +7,10 @@ import dev.store.raft.keyspace.ClusterIncarnation;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.lease.ExpiryPause;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Asker;
+import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Failure;
@@ -139,6 +141,19 @@ public interface Replica extends AutoCloseable {
 
     /** Renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
+
+    /** Like {@link #keepAlive}, but on a busy member it may wait for up to 100 ms, to share a call with other keepalives. */
+    default CompletableFuture<KeepAliveReply> keepAliveSoon(String namespace, List<Long> leaseIds) {
+        return keepAlive(namespace, leaseIds);
+    }
+
+    /** Reports how well this member's ports keep up with clients, for the leader's decision to pause expiry. */
+    default void setClientLoad(ClientLoad load) {}
+
+    /** Whether this member, as the leader, holds back the expiry of leases. */
+    default ExpiryPause expiryPause() {
+        return ExpiryPause.NONE;
+    }
 
     /** Returns the remaining TTL of a lease, according to the leader. */
     CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId);

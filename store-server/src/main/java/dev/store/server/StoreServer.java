@@ -6,6 +6,7 @@ import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.DamageHandler;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.core.access.Accounts;
+import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ObservedDenials;
 import dev.store.server.core.concurrent.NodeThreads;
@@ -108,6 +109,7 @@ public final class StoreServer implements AutoCloseable {
                         threads.eventLoops(),
                         settings.limits().requestBytes(),
                         authorizer)
+                .enableTriage(threads)
                 .check(new ReadinessInterceptor(replica::info))
                 .check(new SubscriptionInterceptor(replica::isLeftBehind))
                 .checkMembers(members.guard());
@@ -138,7 +140,7 @@ public final class StoreServer implements AutoCloseable {
         http = new NodeHttp(tls, lazyHttp.handover(), threads.eventLoops());
         openHttp(routes);
         lazyHttp.openOnceReady(() -> replica.info().ready(), threads.timer());
-        startJobs();
+        startJobs(grpc.load());
     }
 
     /**
@@ -161,6 +163,16 @@ public final class StoreServer implements AutoCloseable {
     private MetricsEndpoint metrics(ServerContext context, GrpcPort grpc, @Nullable NodeTls tls) {
         List<MetricsSource> parts = new ArrayList<>();
         modules.forEach(module -> parts.add(module::measure));
+        parts.add(metrics -> metrics.gauge(
+                        "store_client_connections",
+                        "Open gRPC and HTTP connections of clients.",
+                        grpc.sockets().size())
+                .gauge(
+                        "store_client_connections_max",
+                        "Connections that the settings, the heap and the file limit allow.",
+                        Math.min(
+                                settings.client().maxConnections(),
+                                grpc.sockets().capacity())));
         if (tls != null) {
             parts.add(metrics -> metrics.gauge(
                     "store_certificate_expiry_timestamp_seconds",
@@ -170,7 +182,7 @@ public final class StoreServer implements AutoCloseable {
         return new MetricsEndpoint(replica, context.statusReporter(), grpc.metrics(), context.authorizer(), parts);
     }
 
-    private void startJobs() {
+    private void startJobs(LoadMonitor load) {
         AutoCompaction compaction =
                 new AutoCompaction(replica, settings.history(), System::nanoTime, System::currentTimeMillis);
         LeaderLossDetector leaderLoss = new LeaderLossDetector(
@@ -179,6 +191,7 @@ public final class StoreServer implements AutoCloseable {
                 System::nanoTime,
                 cause -> modules.forEach(module -> module.onLeaderLost(cause)));
         threads.every(Duration.ofMillis(250), "health", health::check);
+        threads.every(LoadMonitor.INTERVAL, "load", () -> replica.setClientLoad(load.check()));
         threads.every(settings.history().checkInterval(), "compaction", compaction::run);
         threads.every(Duration.ofSeconds(10), "connections", this::disconnectRemovedMembers);
         threads.every(Duration.ofSeconds(1), "cut off", leaderLoss);
@@ -216,6 +229,7 @@ public final class StoreServer implements AutoCloseable {
         String secret = MemberSecret.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),
+                threads.memberLoop(),
                 new ClusterGuard(settings.cluster().id(), settings.node().name(), secret),
                 settings.peer(),
                 tls);

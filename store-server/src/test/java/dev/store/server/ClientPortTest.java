@@ -3,9 +3,11 @@ package dev.store.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.ClusterGrpc;
+import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.MaintenanceGrpc;
@@ -104,7 +106,10 @@ class ClientPortTest {
                 assertThat(status(channel)).isEqualTo("n1");
             }
             ManagedChannel tooMany = connect(others);
-            assertThatThrownBy(() -> status(tooMany)).satisfies(failure -> {
+            assertThat(status(tooMany))
+                    .as("administration is served over the limit")
+                    .isEqualTo("n1");
+            assertThatThrownBy(() -> get(tooMany)).satisfies(failure -> {
                 assertThat(GrpcErrors.fromGrpc(failure).code()).isEqualTo(ErrorCode.OVERLOADED);
                 assertThat(failure).hasMessageContaining("connections: more than " + CONNECTIONS);
             });
@@ -124,7 +129,7 @@ class ClientPortTest {
             TestCluster.await("room for one more connection", () -> {
                 ManagedChannel next = connect(others);
                 try {
-                    return status(next).equals("n1");
+                    return get(next);
                 } catch (RuntimeException e) {
                     next.shutdownNow();
                     return false;
@@ -137,7 +142,7 @@ class ClientPortTest {
 
     private static boolean isServed(ManagedChannel channel) {
         try {
-            return status(channel).equals("n1");
+            return get(channel);
         } catch (StatusRuntimeException e) {
             return false;
         }
@@ -182,5 +187,13 @@ class ClientPortTest {
         call.onNext(request);
         call.onCompleted();
         return reply.get(20, TimeUnit.SECONDS);
+    }
+
+    private static boolean get(ManagedChannel channel) {
+        return KVGrpc.newBlockingStub(channel)
+                .get(GetRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("a"))
+                        .build())
+                .hasHeader();
     }
 }

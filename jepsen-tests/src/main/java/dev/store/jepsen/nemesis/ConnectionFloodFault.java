@@ -61,7 +61,7 @@ final class ConnectionFloodFault {
 
     private static boolean isRefused(NodeClient client) {
         try {
-            return !client.status().isInitialized();
+            return !put(client);
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
         }

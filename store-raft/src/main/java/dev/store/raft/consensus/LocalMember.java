@@ -124,11 +124,23 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
+        return renew(namespace, leaseIds, readIndex::confirmLeadership);
+    }
+
+    @Override
+    public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
+        return asker.member().equals(voters.ownTerm().member())
+                ? keepAlive(namespace, leaseIds)
+                : renew(namespace, leaseIds, () -> readIndex.readIndex(asker));
+    }
+
+    private CompletableFuture<KeepAliveReply> renew(
+            String namespace, List<Long> leaseIds, Supplier<CompletableFuture<Long>> confirm) {
         if (!leadership.leading()) {
             return notLeader();
         }
-        // The order matters: the new deadline counts from the time of `begin`, so leadership must be confirmed after
-        // it.
+        // The TTL is promised from the moment at which the client sent the keepalive. Both `begin` and the confirmed
+        // moment are later, so neither this leader nor the next one starts to count before it.
         LeaseKeeper.Renewal renewal;
         try {
             renewal = leases.begin(namespace, renewable.apply(leaseIds));
@@ -137,7 +149,7 @@ final class LocalMember implements MemberCalls {
         }
         // A committed entry also confirms leadership, because any later leader had that entry when it was elected.
         CompletableFuture<?> confirmation = renewal.toRenew().isEmpty()
-                ? readIndex.confirmLeadership()
+                ? confirm.get()
                 : proposer.propose(LeaderLeaseKeeper.JOB
                         .in(namespace)
                         .command()

@@ -1,5 +1,6 @@
 package dev.store.raft.consensus;
 
+import dev.store.raft.consensus.health.HeartbeatTrouble;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.proposal.Proposer;
@@ -41,7 +42,8 @@ final class PeriodicWork {
             Proposer proposer,
             CaughtUpMembers caughtUpMembers,
             ReplicaStatus status,
-            LeaderFailureDetector failureDetector) {}
+            LeaderFailureDetector failureDetector,
+            HeartbeatTrouble heartbeats) {}
 
     PeriodicWork(Dependencies dependencies) {
         this.dependencies = dependencies;
@@ -65,6 +67,7 @@ final class PeriodicWork {
                 dependencies.leadership().lose();
             }
             if (dependencies.leadership().leading()) {
+                dependencies.heartbeats().apply();
                 dependencies.leases().due().forEach(this::proposeForLeases);
                 dependencies.caughtUpMembers().check();
             }

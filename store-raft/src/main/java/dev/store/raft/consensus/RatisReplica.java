@@ -20,8 +20,10 @@ import dev.store.raft.keyspace.ClusterIncarnation;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.lease.ExpiryPause;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Asker;
+import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.Failure;
@@ -52,9 +54,7 @@ public final class RatisReplica implements Replica {
         this.core = core;
         this.timeout = timeout;
         this.keepAlives = new KeepAliveBatcher(
-                (namespace, leaseIds) -> core.leader().call(timeout, member -> member.keepAlive(namespace, leaseIds)),
-                core.timer(),
-                LinearizableReads.OVERTAKEN_AFTER);
+                this::renewAtLeader, core.timer(), LinearizableReads.OVERTAKEN_AFTER, KeepAliveBatcher.LINGER);
         this.served = new RemoteCallHandler(core.local(), core.commitNotifier()::wanted);
         this.readYourWrites = new ReadYourWrites(core::leads, core.applied(), core.linearizableReads()::await);
     }
@@ -201,6 +201,26 @@ public final class RatisReplica implements Replica {
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
         return core.progress().admit(false, () -> keepAlives.keepAlive(namespace, leaseIds));
+    }
+
+    @Override
+    public CompletableFuture<KeepAliveReply> keepAliveSoon(String namespace, List<Long> leaseIds) {
+        return core.progress().admit(false, () -> keepAlives.keepAliveSoon(namespace, leaseIds));
+    }
+
+    private CompletableFuture<KeepAliveReply> renewAtLeader(String namespace, List<Long> leaseIds) {
+        return core.progress().heartbeats().observe(core.local().currentTerm().thenCompose(own -> core.leader()
+                .call(timeout, member -> member.keepAlive(own, namespace, leaseIds))));
+    }
+
+    @Override
+    public void setClientLoad(ClientLoad load) {
+        core.progress().heartbeats().setPortLoad(load);
+    }
+
+    @Override
+    public ExpiryPause expiryPause() {
+        return core.progress().heartbeats().pause();
     }
 
     @Override

@@ -59,6 +59,11 @@ final class RemoteCallHandler implements MemberCalls {
     }
 
     @Override
+    public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
+        return local.keepAlive(asker, namespace, leaseIds);
+    }
+
+    @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
         return local.timeToLive(namespace, leaseId);
     }

@@ -168,7 +168,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 proposer,
                 caughtUpMembers,
                 status,
-                failureDetector));
+                failureDetector,
+                progress.heartbeats()));
     }
 
     private ProgressMonitor newProgressMonitor() {
@@ -177,6 +178,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 appenders,
                 applied,
                 disk,
+                dependencies.leases(),
                 () -> status.info().ready(),
                 machine::probeDisk,
                 handover::transfer,

@@ -6,6 +6,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.lease.LeaseKeeper.Renewal;
 import dev.store.raft.v1.CheckpointLeases;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ExpireLeases;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *       in an entry of another term. So an expiry that a leader proposed before it was deposed cannot remove a lease
  *       that it renews after it is elected again.
  * </ul>
+ *
+ * <p>{@link ExpiryClock} and {@link LateOwners} postpone expiry while Store itself is the reason for missing keepalives.
  */
 public final class LeaderLeaseKeeper implements LeaseKeeper {
     /** The internal caller that proposes lease renewals, checkpoints and expiries. */
@@ -58,8 +61,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     // A proposal that was neither applied nor reported as failed is repeated after this time.
     private static final long PROPOSE_AGAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private final LongSupplier nanoClock;
-    private final long originNanos;
+    private static final long AWAIT_OWNER_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final ExpiryClock clock;
 
     // All guarded by this. Every method is short.
     private final Map<Long, TimedLease> leases = new HashMap<>();
@@ -72,11 +76,13 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     private long term;
     private long baseMs;
     private long baseNanos;
+    private LateOwners lateOwners = new LateOwners(List.of(), 0);
+    /** Until this time, an overdue lease is known to wait for its owner. */
+    private long awaitsOwnerUntilNanos;
 
     /** @param nanoClock monotonic time in ns, such as {@code System::nanoTime} */
     public LeaderLeaseKeeper(LongSupplier nanoClock) {
-        this.nanoClock = nanoClock;
-        this.originNanos = nanoClock.getAsLong();
+        this.clock = new ExpiryClock(nanoClock);
     }
 
     @Override
@@ -86,9 +92,12 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         term = newTerm;
         baseMs = leaseTimeMs;
         baseNanos = now();
+        lateOwners = new LateOwners(states, clock.realNanos());
         for (LeaseState state : states) {
             long leftMs = TimedLease.isKeptAlive(state) ? state.ttlMs() : Math.max(0, state.deadlineMs() - leaseTimeMs);
-            add(new TimedLease(state, baseNanos + MILLISECONDS.toNanos(leftMs), baseNanos));
+            TimedLease lease = new TimedLease(state, baseNanos + MILLISECONDS.toNanos(leftMs), baseNanos);
+            lease.unheard = true;
+            add(lease);
         }
     }
 
@@ -139,6 +148,10 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = find(namespace, id);
             if (lease != null) {
                 lease.beginRenewal(now + HOLD_NANOS);
+                if (lease.unheard) {
+                    lease.unheard = false;
+                    lateOwners.returned(lease.state(), clock.realNanos());
+                }
                 if (lease.needsRenewal()) {
                     toRenew.add(id);
                 }
@@ -205,6 +218,11 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = turns.first();
             if (mayPropose(lease, now)) {
                 if (isExpired(lease, now)) {
+                    if (lease.unheard && lateOwners.areAwaited(lease.state().namespace(), clock.realNanos())) {
+                        awaitsOwnerUntilNanos = now + 2 * AWAIT_OWNER_NANOS;
+                        schedule(lease, now + AWAIT_OWNER_NANOS);
+                        continue;
+                    }
                     if (keysExpiring >= MAX_EXPIRING_KEYS
                             && !expiring.containsKey(lease.state().id())) {
                         break;
@@ -242,6 +260,28 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
                 schedule(lease, nextTurn(lease, now));
             }
         }
+    }
+
+    @Override
+    public synchronized ExpiryPause pauseFor(@Nullable String trouble) {
+        String cause = null;
+        if (leases.isEmpty()) {
+            clock.release();
+        } else if (trouble == null) {
+            clock.run();
+        } else {
+            clock.stop();
+            cause = clock.hasAllowance() ? trouble : null;
+        }
+        if (cause == null && now() < awaitsOwnerUntilNanos) {
+            cause = "the clients of a namespace are still reconnecting after a leader change";
+        }
+        return new ExpiryPause(cause, clock.paused());
+    }
+
+    @Override
+    public synchronized int size() {
+        return leases.size();
     }
 
     private void markExpiring(TimedLease lease) {
@@ -295,6 +335,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     private void clear() {
+        clock.release();
+        awaitsOwnerUntilNanos = 0;
         leases.clear();
         turns.clear();
         expiring.clear();
@@ -313,9 +355,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         }
     }
 
-    /** The time since this keeper was created. Unlike the clock itself it never wraps, so times can be compared. */
     private long now() {
-        return nanoClock.getAsLong() - originNanos;
+        return clock.now();
     }
 
     private long leaseTimeMs(long now) {

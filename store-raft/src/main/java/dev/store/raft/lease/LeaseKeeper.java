@@ -4,6 +4,7 @@ import dev.store.raft.v1.Command;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks lease deadlines on the leader, and decides which lease commands must be proposed.
@@ -16,6 +17,10 @@ import java.util.List;
  * <p>All times are monotonic; the wall clock is never used. Thread-safe, and no method blocks.
  */
 public interface LeaseKeeper extends LeaseObserver {
+
+    /** From this many leases on, their owners can be in each other's way when they all reconnect. */
+    int FLEET_LEASES = 100;
+
     /**
      * Starts tracking, because this member has become the leader and has applied all entries of earlier terms.
      *
@@ -44,7 +49,7 @@ public interface LeaseKeeper extends LeaseObserver {
 
     /**
      * The last step of a keepalive: sets each deadline to the time of {@code begin} plus the TTL. Call it after this
-     * member has confirmed its leadership following {@link #begin}, and after the renewal's command, if any, was
+     * member has confirmed that it led after the client sent the keepalive, and after the renewal's command, if any, was
      * applied.
      *
      * @return the granted TTL of each lease in order; 0 for a lease that does not exist
@@ -70,6 +75,17 @@ public interface LeaseKeeper extends LeaseObserver {
      * lease is nearly due.
      */
     List<Command> due();
+
+    /**
+     * Pauses or resumes expiry. A leader calls this several times a second; when the calls cease, expiry pauses too.
+     *
+     * @param trouble why Store does not serve heartbeats in time; null if it does
+     * @return the pause that is in effect
+     */
+    ExpiryPause pauseFor(@Nullable String trouble);
+
+    /** The number of leases; 0 on a follower. */
+    int size();
 
     /** Whether {@link #due} may have a command within this time, for the leases that exist now. False on a follower. */
     boolean isDueWithin(Duration time);

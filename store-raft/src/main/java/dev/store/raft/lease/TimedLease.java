@@ -29,6 +29,12 @@ final class TimedLease {
     // Changed only while the lease is not in the ordered set.
     long turnNanos;
 
+    /** Whether the lease is from an earlier term, and has had no keepalive in this one. */
+    boolean unheard;
+
+    /** Whether the last two keepalives were more than half of the TTL apart. */
+    private boolean renewsSeldom;
+
     TimedLease(LeaseState state, long deadlineNanos, long nowNanos) {
         this.state = state;
         this.deadlineNanos = deadlineNanos;
@@ -82,6 +88,7 @@ final class TimedLease {
     }
 
     void renewedAt(long nanos) {
+        renewsSeldom = nanos - renewedNanos > MILLISECONDS.toNanos(state.ttlMs()) / 2;
         deadlineNanos = Math.max(deadlineNanos, nanos + MILLISECONDS.toNanos(state.ttlMs()));
         renewedNanos = Math.max(renewedNanos, nanos);
     }
@@ -115,6 +122,10 @@ final class TimedLease {
     /** When to checkpoint the deadline if the owner does not renew; never for a lease that needs no checkpoint. */
     long checkpointNanos() {
         boolean wanted = state.keptAlive() && state.ttlMs() > LeaseState.SHORT_TTL_MS;
-        return wanted ? renewedNanos + MILLISECONDS.toNanos(state.ttlMs()) / 2 : Long.MAX_VALUE;
+        long ttlNanos = MILLISECONDS.toNanos(state.ttlMs());
+        // Some owners, such as Spring Cloud Consul, renew after two thirds of the TTL. With a checkpoint they would not
+        // get a full TTL from the next leader.
+        long silenceNanos = renewsSeldom ? ttlNanos / 4 * 3 : ttlNanos / 2;
+        return wanted ? renewedNanos + silenceNanos : Long.MAX_VALUE;
     }
 }

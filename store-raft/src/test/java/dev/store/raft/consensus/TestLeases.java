@@ -1,6 +1,8 @@
 package dev.store.raft.consensus;
 
+import dev.store.raft.lease.ExpiryPause;
 import dev.store.raft.lease.LeaseKeeper;
+import dev.store.raft.lease.LeaseKeeper.Renewal;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
 import java.time.Duration;
@@ -8,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** A stub {@link LeaseKeeper} that has no leases and records its calls. */
 final class TestLeases implements LeaseKeeper {
@@ -73,5 +76,15 @@ final class TestLeases implements LeaseKeeper {
     @Override
     public void failed(Command command) {
         calls.add("failed");
+    }
+
+    @Override
+    public ExpiryPause pauseFor(@Nullable String trouble) {
+        return ExpiryPause.NONE;
+    }
+
+    @Override
+    public int size() {
+        return 0;
     }
 }

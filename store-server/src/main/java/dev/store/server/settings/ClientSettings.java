@@ -27,6 +27,10 @@ public record ClientSettings(
         Duration keepaliveTimeout,
         Duration minKeepaliveInterval) {
 
+    private static final int DEFAULT_CONNECTIONS = 13_000;
+    private static final long DEFAULT_HEAP_BYTES = 512L << 20;
+    private static final int HEAP_BYTES_PER_CONNECTION = 40 << 10;
+
     static final SettingsSection SECTION = new SettingsSection("client");
     static final Setting<Endpoint> LISTEN = SECTION.setting(
             "listen", Endpoint.TYPE, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
@@ -39,8 +43,8 @@ public record ClientSettings(
     private static final Setting<Integer> MAX_CONNECTIONS = SECTION.setting(
             "max-connections",
             SettingType.number(1, 1_000_000),
-            "10000",
-            "Maximum number of client connections. Calls on further connections fail with OVERLOADED.");
+            String.valueOf(DEFAULT_CONNECTIONS),
+            "Maximum number of client connections. On further connections, all calls but heartbeats and administration fail with OVERLOADED. The default grows by one for each 40 KiB of heap above 512 MiB.");
     private static final Setting<Integer> MAX_CALLS = SECTION.setting(
             "max-calls-per-connection",
             SettingType.number(1, 1_000_000),
@@ -67,10 +71,16 @@ public record ClientSettings(
         this(
                 values.get(LISTEN),
                 ClusterSettings.advertised(values, ADVERTISE, InitialMember::client, LISTEN),
-                values.get(MAX_CONNECTIONS),
+                values.isSet(MAX_CONNECTIONS) ? values.get(MAX_CONNECTIONS) : connectionsOfHeap(),
                 values.get(MAX_CALLS),
                 values.get(KEEPALIVE_TIME),
                 values.get(KEEPALIVE_TIMEOUT),
                 values.get(MIN_KEEPALIVE));
+    }
+
+    /** The default connection limit for the heap of this process. */
+    public static int connectionsOfHeap() {
+        long more = Math.max(0, Runtime.getRuntime().maxMemory() - DEFAULT_HEAP_BYTES) / HEAP_BYTES_PER_CONNECTION;
+        return (int) Math.min(1_000_000, DEFAULT_CONNECTIONS + more);
     }
 }

@@ -9,6 +9,7 @@ import dev.store.raft.consensus.leadership.Quorum;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.replication.Appenders;
 import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.v1.HealthReport;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -48,6 +49,7 @@ public final class ProgressMonitor {
     private final RaftPort raft;
     private final HealthExchange exchange;
     private final Failover failover;
+    private final HeartbeatTrouble heartbeats;
     private final KnownLeader knownLeader;
 
     /** Null until the log is open. */
@@ -77,6 +79,7 @@ public final class ProgressMonitor {
             Appenders appenders,
             AppliedIndex applied,
             DiskSpace space,
+            LeaseKeeper leases,
             BooleanSupplier ready,
             Runnable sync,
             Consumer<String> transfer,
@@ -85,6 +88,7 @@ public final class ProgressMonitor {
     public ProgressMonitor(Dependencies member) {
         this.member = member;
         this.raft = member.raft();
+        this.heartbeats = new HeartbeatTrouble(member.leases());
         this.knownLeader = new KnownLeader(raft::division);
         this.exchange = new HealthExchange(raft.endpoints(), this::replicates);
         this.failover = new Failover(member.transfer(), member.campaign());
@@ -116,6 +120,7 @@ public final class ProgressMonitor {
         HealthReport own = cluster.own();
         diagnose(cluster);
         failover.check(cluster);
+        heartbeats.check(own, others);
         if (own.getChecksBehind() > 1 || noContactChecks > 1) {
             disk().probe();
         }
@@ -177,6 +182,7 @@ public final class ProgressMonitor {
                 report.putRoundTripMs(id, peer.shortestRoundTripMillis());
             }
         });
+        report.setClientLoad(heartbeats.load(report.getTerm(), report.getLeader()));
         return report.setReady(!report.getLeader().isEmpty() && member.ready().getAsBoolean())
                 .build();
     }
@@ -224,7 +230,13 @@ public final class ProgressMonitor {
 
     /** The messages for {@code store status}. */
     public List<String> problems() {
-        return List.copyOf(diagnosis.faults().values());
+        return Stream.concat(diagnosis.faults().values().stream(), Stream.ofNullable(heartbeats.problem()))
+                .toList();
+    }
+
+    /** The judge of whether heartbeats are served in time. */
+    public HeartbeatTrouble heartbeats() {
+        return heartbeats;
     }
 
     /**

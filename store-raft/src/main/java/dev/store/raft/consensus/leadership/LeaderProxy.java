@@ -62,6 +62,11 @@ final class LeaderProxy implements MemberCalls {
     }
 
     @Override
+    public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
+        return idempotent(member -> member.keepAlive(asker, namespace, leaseIds));
+    }
+
+    @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
         return idempotent(member -> member.timeToLive(namespace, leaseId));
     }

@@ -141,7 +141,9 @@ public final class Proposer implements AutoCloseable {
             if (closed) {
                 return refused(ErrorCode.NOT_READY, "this member is stopping; nothing was proposed");
             }
-            if (queue.size() >= limits.queueOperations() || queuedBytes + bytes > limits.queueBytes()) {
+            // Heartbeats go before changes. Each member has only a few rounds of renewals in flight.
+            int room = command.hasRenewLeases() ? 2 : 1;
+            if (queue.size() / room >= limits.queueOperations() || (queuedBytes + bytes) / room > limits.queueBytes()) {
                 return refused(
                         ErrorCode.OVERLOADED,
                         "proposals waiting: " + queue.size() + " with " + queuedBytes + " bytes (expected: at most "

@@ -34,7 +34,8 @@ class KeepAliveBatcherTest {
                     return call.reply();
                 },
                 timer,
-                overtakenAfter);
+                overtakenAfter,
+                Duration.ofHours(1));
     }
 
     @AfterEach
@@ -62,14 +63,13 @@ class KeepAliveBatcherTest {
     }
 
     @Test
-    void eachNamespaceHasItsOwnCallsInTurns() {
+    void oneRoundServesAllNamespaces() {
         busy();
         send(keepAlives, "b", List.of(1L));
         send(keepAlives, "c", List.of(2L));
         send(keepAlives, "b", List.of(3L));
 
         calls.get(0).succeed();
-        calls.get(1).succeed();
 
         assertThat(calls.subList(2, 4)).extracting(Call::namespace).containsExactly("b", "c");
         assertThat(calls.get(2).leaseIds()).containsExactly(1L, 3L);
@@ -118,12 +118,26 @@ class KeepAliveBatcherTest {
         assertThat(leases(waiting)).containsExactly(3L);
     }
 
+    @Test
+    void aPeriodicHeartbeatLingersOnlyAfterAnotherAndNeverDelaysAnUrgentKeepalive() {
+        var lone = keepAlives.keepAliveSoon("a", List.of(1L));
+        calls.get(0).succeed();
+        assertThat(lone).isCompleted();
+
+        var lingering = keepAlives.keepAliveSoon("a", List.of(2L));
+        assertThat(calls).hasSize(1);
+        send(keepAlives, "a", List.of(3L));
+        calls.get(1).succeed();
+
+        assertThat(leases(lingering)).containsExactly(2L);
+    }
+
     private static void send(KeepAliveBatcher keepAlives, String namespace, List<Long> leaseIds) {
         var unused = keepAlives.keepAlive(namespace, leaseIds);
     }
 
     private void busy() {
-        for (int i = 0; i < KeepAliveBatcher.CALLS_IN_FLIGHT; i++) {
+        for (int i = 0; i < KeepAliveBatcher.ROUNDS_IN_FLIGHT; i++) {
             send(keepAlives, "busy", List.of(100L + i));
         }
     }

@@ -6,6 +6,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +30,9 @@ public final class NodeThreads implements AutoCloseable {
 
     private final EventLoopGroup eventLoops =
             new MultiThreadIoEventLoopGroup(POOL_SIZE, factory("store-io"), NioIoHandler.newFactory());
+    private final EventLoopGroup memberLoop =
+            new MultiThreadIoEventLoopGroup(1, factory("store-members"), NioIoHandler.newFactory());
+    private final AcceptLoop acceptLoop = new AcceptLoop(factory("store-accept"));
     private final ExecutorService watches = Executors.newFixedThreadPool(POOL_SIZE, factory("store-watch"));
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, factory("store-timer"));
 
@@ -42,6 +46,16 @@ public final class NodeThreads implements AutoCloseable {
     /** The event loops of the connections. Nothing may block them. */
     public EventLoopGroup eventLoops() {
         return eventLoops;
+    }
+
+    /** The event loop of the control connections between members, which no client shares. */
+    public EventLoopGroup memberLoop() {
+        return memberLoop;
+    }
+
+    /** The event loop that empties the accept queue of the client port. */
+    public AcceptLoop acceptLoop() {
+        return acceptLoop;
     }
 
     /** Runs the pumps of watch and subscription streams. Each run must be short. */
@@ -88,7 +102,9 @@ public final class NodeThreads implements AutoCloseable {
         timer.shutdownNow();
         watches.shutdown();
         background.shutdown();
-        eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        for (EventLoopGroup loops : List.of(acceptLoop, memberLoop, eventLoops)) {
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        }
     }
 
     private static ThreadFactory factory(String name) {

@@ -2,23 +2,20 @@ package dev.store.server.core.grpc;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.admission.WorkClass;
 import io.grpc.Attributes;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the number of client connections, and rejects calls on connections over the limit. A transport filter cannot
+ * Limits the number of client connections, and rejects ordinary calls on connections over the limit. A transport filter cannot
  * reject the connection itself, and an error tells the client more than a closed socket would. Peer calls do not pass
- * this interceptor, so members never use a client's slot.
+ * this check, so members never use a client's slot.
  *
  * <p>A connection that was opened over the limit takes a slot as soon as one is free. Clients keep their connections
  * open, and would otherwise be rejected forever.
  */
-final class ConnectionLimit extends ServerTransportFilter implements ServerInterceptor {
+final class ConnectionLimit extends ServerTransportFilter {
     private static final Attributes.Key<Slot> SLOT = Attributes.Key.create("store-connection-place");
 
     private final int max;
@@ -66,14 +63,12 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
         }
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Slot slot = call.getAttributes().get(SLOT);
-        if (slot != null && !slot.admitted()) {
+    /** Takes a slot for the connection of a call, if it has none. Without a free slot, only vital work passes. */
+    void admit(Attributes call, WorkClass work) {
+        Slot slot = call.get(SLOT);
+        if (slot != null && !slot.admitted() && !work.isVital()) {
             throw new StoreException(
                     ErrorCode.OVERLOADED, "connections: more than " + max + " (expected: at most " + max + ")");
         }
-        return next.startCall(call, headers);
     }
 }

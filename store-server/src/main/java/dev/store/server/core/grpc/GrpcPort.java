@@ -2,11 +2,14 @@ package dev.store.server.core.grpc;
 
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.admission.LoadMonitor;
+import dev.store.server.core.admission.Sockets;
 import dev.store.server.core.auth.AuthorizedHandler;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.CallerResolver;
 import dev.store.server.core.auth.ClientCertificateFilter;
 import dev.store.server.core.auth.MemberCertificateCheck;
+import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.memory.LargeResponseInterceptor;
 import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.memory.ResponseMemory;
@@ -15,10 +18,12 @@ import dev.store.server.core.tls.NodeTls;
 import dev.store.server.core.tracing.CallTracer;
 import dev.store.server.core.tracing.TracingInterceptor;
 import dev.store.server.core.transport.ConnectionRegistry;
+import dev.store.server.core.transport.ConnectionTriage;
 import dev.store.server.core.transport.HttpHandover;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import io.grpc.BindableService;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -27,6 +32,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
@@ -61,6 +67,9 @@ public final class GrpcPort {
     /** Header with which a protocol adapter of this process names the HTTP request that it serves. */
     public static final Metadata.Key<String> ROUTE = CallerResolver.ROUTE;
 
+    /** In the handler of a peer service, the event loop of the call's connection. */
+    public static final Context.Key<EventLoop> MEMBER_LOOP = Context.key("store-member-loop");
+
     /** How often members ping each other on this port. */
     public static final Duration PEER_PING_INTERVAL = Duration.ofSeconds(10);
 
@@ -82,7 +91,9 @@ public final class GrpcPort {
     private List<ServerInterceptor> tracing = List.of();
     private final CallMetrics metrics = new CallMetrics();
     private final FailureInterceptor failures = new FailureInterceptor(metrics);
-    private final ConnectionLimit connections;
+    private final Sockets sockets;
+    private final LoadMonitor load = new LoadMonitor();
+    private final CallAdmission admission;
     private final ConnectionRegistry open = new ConnectionRegistry();
     private final OpenCalls calls = OpenCalls.ofHeap();
     private final LargeResponseInterceptor responses;
@@ -101,7 +112,13 @@ public final class GrpcPort {
         this.authorizer = authorizer;
         Endpoint listen = settings.listen();
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
-        connections = new ConnectionLimit(settings.maxConnections());
+        int byHeap = ClientSettings.connectionsOfHeap();
+        sockets = Sockets.withinFileLimit(Math.max(byHeap, settings.maxConnections()));
+        // With the default limit, idle connections are closed to make room, and must not hold a slot.
+        ConnectionLimit connections = new ConnectionLimit(
+                settings.maxConnections() == byHeap ? Integer.MAX_VALUE : settings.maxConnections());
+        admission = new CallAdmission(open, connections, sockets, calls, load);
+        load.watch(eventLoops);
         responses = new LargeResponseInterceptor(
                 ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
         builder = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
@@ -112,6 +129,8 @@ public final class GrpcPort {
                 .fallbackHandlerRegistry(refused)
                 .withChildOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
+                // A fixed window. To tune it, gRPC would answer almost every heartbeat with a ping.
+                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_HEADER_BYTES)
                 .maxConcurrentCallsPerConnection(settings.maxCallsPerConnection())
@@ -122,6 +141,15 @@ public final class GrpcPort {
                 .permitKeepAliveWithoutCalls(true)
                 .addTransportFilter(connections)
                 .addTransportFilter(authorizer.transportFilter());
+    }
+
+    /** Serves new connections of members first, and those of clients at the pace of the event loops. */
+    public GrpcPort enableTriage(NodeThreads threads) {
+        ConnectionTriage triage = new ConnectionTriage(threads, sockets, load, open::handshakesWait);
+        builder.bossEventLoopGroup(threads.acceptLoop())
+                .workerEventLoopGroup(threads.acceptLoop())
+                .channelFactory(() -> open.listener(triage));
+        return this;
     }
 
     /** Adds an interceptor to the public services that are added after this call. */
@@ -193,7 +221,8 @@ public final class GrpcPort {
      * call limits do not apply, because clients' reads and writes depend on peer calls.
      */
     public GrpcPort addInternal(BindableService service) {
-        return addGuarded(ServerInterceptors.intercept(service, memberChecks), responses, failures);
+        return addGuarded(
+                ServerInterceptors.intercept(service, memberChecks), responses, admission.forMembers(), failures);
     }
 
     /** Fails the calls of unknown methods whose full names begin with a prefix. Anyone may see the error. */
@@ -209,6 +238,16 @@ public final class GrpcPort {
     /** The client calls in flight. */
     public OpenCalls calls() {
         return calls;
+    }
+
+    /** The client connections of all ports. */
+    public Sockets sockets() {
+        return sockets;
+    }
+
+    /** The monitor of all ports' load. */
+    public LoadMonitor load() {
+        return load;
     }
 
     /** The call metrics, including peer calls. */
@@ -241,7 +280,7 @@ public final class GrpcPort {
     }
 
     private GrpcPort addPublic(ServerServiceDefinition service) {
-        List<ServerInterceptor> guards = new ArrayList<>(List.of(responses, connections, calls, failures));
+        List<ServerInterceptor> guards = new ArrayList<>(List.of(responses, admission, failures));
         guards.addAll(tracing);
         return addGuarded(service, guards.toArray(ServerInterceptor[]::new));
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Binds the methods of a gRPC service to handlers that receive the authenticated {@link Caller} as an argument. gRPC's
@@ -121,12 +122,21 @@ public final class ServiceMethods {
             MethodPermission<? super Q> rule,
             int maxInFlight,
             UnaryHandler<Q, A> response) {
+        return pipelined(method, rule, maxInFlight, () -> response);
+    }
+
+    /** Like the other overload, with a new handler for each stream. */
+    public <Q extends Message, A> ServiceMethods pipelined(
+            MethodDescriptor<Q, A> method,
+            MethodPermission<? super Q> rule,
+            int maxInFlight,
+            Supplier<UnaryHandler<Q, A>> handlers) {
         CallerResolver callers = CallerResolver.of(method, via);
-        return open(
-                method,
-                rule,
-                (caller, call) -> PipelinedStream.start(
-                        call, maxInFlight, request -> response.unary(callers.of(caller, request), request)));
+        return open(method, rule, (caller, call) -> {
+            UnaryHandler<Q, A> response = handlers.get();
+            return PipelinedStream.start(
+                    call, maxInFlight, request -> response.unary(callers.of(caller, request), request));
+        });
     }
 
     private <Q extends Message, A> ServiceMethods add(

@@ -9,12 +9,14 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.store.api.Limits;
+import dev.store.server.core.admission.Sockets;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.core.transport.EarlyHalfClose;
 import dev.store.server.core.transport.HttpHandover;
 import dev.store.server.settings.Endpoint;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
@@ -41,8 +43,6 @@ public final class HttpPort {
 
     /** The scheme and authority of a request target in absolute form, which a server must accept (RFC 9112, 3.2.2). */
     private static final Pattern SCHEME_AND_AUTHORITY = Pattern.compile("^(?i)https?://[^/?#]*/?");
-
-    private static final int MAX_CONNECTIONS = 10_000;
 
     /** The threads that build large responses, each holding one in memory. Armeria's default is 200. */
     private static final int WRITING_THREADS = 4;
@@ -128,9 +128,10 @@ public final class HttpPort {
     private HttpServer start(ServerBuilder builder, InetSocketAddress listen, boolean chosen) throws IOException {
         AdapterCalls calls = new AdapterCalls(grpc);
         FastShutdownEventLoops accepting = new FastShutdownEventLoops("store-http-accept");
+        FastShutdownEventLoops workers = new FastShutdownEventLoops("store-http");
         builder.port(listen, SessionProtocol.HTTP)
                 .bossGroupFactory(name -> accepting)
-                .workerGroup(new FastShutdownEventLoops("store-http"), true)
+                .workerGroup(workers, true)
                 .childChannelPipelineCustomizer(HttpPort::flushTogether)
                 .childChannelPipelineCustomizer(HttpPort::detectHttp1)
                 .absoluteUriTransformer(
@@ -141,14 +142,15 @@ public final class HttpPort {
                 .blockingTaskExecutor(WRITING_THREADS)
                 .maxRequestLength(RequestSizeLimit.MAX_DISCARDED_BYTES)
                 .http1MaxInitialLineLength(MAX_LINE_BYTES)
-                .maxNumConnections(MAX_CONNECTIONS)
+                .childChannelPipelineCustomizer(pipeline -> count(pipeline.channel()))
                 .idleTimeout(IDLE)
                 .gracefulShutdownTimeout(Duration.ZERO, HttpServer.SHUTDOWN_TIMEOUT)
                 .disableServerHeader()
                 // Nothing reads Armeria's metrics, and an empty composite registry discards them. With a shared
                 // registry, a second server would log warnings.
                 .meterRegistry(new CompositeMeterRegistry());
-        Routes routes = new Routes(builder, calls).addPublic("/health", health());
+        Routes routes = new Routes(builder, calls, new RequestAdmission(grpc.sockets(), grpc.load()))
+                .addPublic("/health", health());
         builder.decorator(service -> new OriginFilter(service, hosts, path -> chosen || routes.allowsOwnPages(path)));
         decorators.forEach(builder::decorator);
         builder.decorator(RequestMemory::new);
@@ -165,7 +167,26 @@ public final class HttpPort {
                             + e.getCause(),
                     e);
         }
+        grpc.load().watch(workers);
         return new HttpServer(server, accepting.listener(), calls);
+    }
+
+    /** Counts a connection that the client port has not counted, or closes it if there is no room. */
+    private void count(Channel connection) {
+        if (Sockets.isTracked(connection)) {
+            return;
+        }
+        if (grpc.sockets().tryOpen()) {
+            grpc.sockets().track(connection);
+        } else {
+            grpc.load().noteBacklog();
+            var unused = connection.close();
+        }
+    }
+
+    /** Records that connections wait for a server that is still starting. */
+    void noteStarting() {
+        grpc.load().noteBacklog();
     }
 
     /**

@@ -66,6 +66,8 @@ public final class LazyHttpServer implements AutoCloseable {
         }
         if (server == null || server.isCompletedExceptionally()) {
             server = CompletableFuture.supplyAsync(this::serve, task -> new Thread(task, "store-http-start").start());
+        } else if (!server.isDone()) {
+            routes.noteStarting();
         }
         return server.thenApply(HttpServer::listener);
     }

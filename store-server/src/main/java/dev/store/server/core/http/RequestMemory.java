@@ -17,7 +17,7 @@ import org.reactivestreams.Publisher;
  * announces a large body takes no memory from others.
  */
 final class RequestMemory extends SimpleDecoratingHttpService {
-    /** Smaller bodies are not counted. With the request limit of {@link Routes}, they total at most 40 MB. */
+    /** Smaller bodies are not counted. The limits of {@link RequestAdmission} bound their total. */
     private static final int COUNTED_BYTES = 4 << 10;
 
     /** Always large enough for the largest request, however small the heap is. */

@@ -8,7 +8,6 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
@@ -17,24 +16,21 @@ import dev.store.raft.access.RequiredPermission;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The routing table of an HTTP server. It also applies what all routes share: the request limit, Basic authentication,
  * the fail-closed permission check and common headers.
  */
 public final class Routes {
-    /** Equals the connection limit, which is also the most requests that HTTP/1 clients can have in flight. */
-    static final int MAX_IN_FLIGHT = 10_000;
-
     private final ServerBuilder server;
     private final AdapterCalls calls;
     private final BasicAuthenticator logins;
     private final List<String> paths = new ArrayList<>();
     private final List<String> ownPagePrefixes = new ArrayList<>();
-    private final AtomicInteger inFlight = new AtomicInteger();
+    private final RequestAdmission admission;
 
-    Routes(ServerBuilder server, AdapterCalls calls) {
+    Routes(ServerBuilder server, AdapterCalls calls, RequestAdmission admission) {
+        this.admission = admission;
         this.server = server;
         this.calls = calls;
         logins = new BasicAuthenticator(calls.authorizer(), calls);
@@ -140,16 +136,11 @@ public final class Routes {
             throws Exception {
         // Stop browsers from guessing the content type.
         context.mutateAdditionalResponseHeaders(headers -> headers.set("x-content-type-options", "nosniff"));
-        if (inFlight.incrementAndGet() > MAX_IN_FLIGHT) {
-            inFlight.decrementAndGet();
-            return ApiErrors.refusal(
-                    context,
-                    new StoreException(
-                            ErrorCode.OVERLOADED,
-                            "calls in flight: more than " + MAX_IN_FLIGHT + " (expected: at most " + MAX_IN_FLIGHT
-                                    + ")"));
+        try {
+            admission.admit(context);
+        } catch (StoreException e) {
+            return ApiErrors.refusal(context, e);
         }
-        var unused = context.log().whenComplete().thenRun(inFlight::decrementAndGet);
         String credentials = BasicAuthenticator.credentials(request);
         if (credentials == null) {
             return PermissionChecks.requireCheck(calls, context, service.serve(context, request));

@@ -1,28 +1,36 @@
 package dev.store.server.core.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import io.grpc.ForwardingServerCallListener;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import java.util.concurrent.atomic.AtomicLong;
+import dev.store.server.core.admission.WorkClass;
+import java.util.EnumMap;
+import java.util.Map;
 
 /**
- * Limits the number of calls in flight over all connections, including watches, lock waits, subscriptions and all other
- * streams. Each call holds memory for as long as it is open.
+ * Limits the memory of the calls in flight over all connections, including watches, lock waits, subscriptions and all other
+ * streams. Any class of work may fill the budget. Each class above subscriptions also has a reserve that no other class can take.
  */
-public final class OpenCalls implements ServerInterceptor {
+public final class OpenCalls {
     /** The measured memory of a stream with one watch, plus a margin. */
     static final int CALL_BYTES = 5_000;
+
+    /** The measured memory of a heartbeat stream. */
+    static final int HEARTBEAT_BYTES = 2_500;
 
     /** This many calls are always allowed, however much memory is in use. */
     private static final int MIN_CALLS = 1_000;
 
     private final long heapLimitBytes;
-    private volatile long maxBytes;
-    private final AtomicLong heldBytes = new AtomicLong();
+
+    @GuardedBy("this")
+    private long maxBytes;
+
+    @GuardedBy("this")
+    private long heldBytes;
+
+    @GuardedBy("this")
+    private final Map<WorkClass, Integer> inFlight = new EnumMap<>(WorkClass.class);
 
     OpenCalls(long maxCalls) {
         this.heapLimitBytes = maxCalls * CALL_BYTES;
@@ -35,13 +43,13 @@ public final class OpenCalls implements ServerInterceptor {
     }
 
     /** Sets the memory that is currently available for calls. Open calls are not closed. */
-    void setAvailableBytes(long bytes) {
+    synchronized void setAvailableBytes(long bytes) {
         maxBytes = Math.min(heapLimitBytes, Math.max((long) MIN_CALLS * CALL_BYTES, bytes));
     }
 
-    /** The memory usage and limit of open calls. */
-    public MemoryUse memory() {
-        return new MemoryUse("open calls and streams", heldBytes.get(), maxBytes);
+    /** The memory usage and limit of open calls. The reserves can take the usage over the limit. */
+    public synchronized MemoryUse memory() {
+        return new MemoryUse("open calls and streams", heldBytes, maxBytes);
     }
 
     /**
@@ -49,49 +57,58 @@ public final class OpenCalls implements ServerInterceptor {
      *
      * @throws StoreException with {@code OVERLOADED} if there is no room for new subscriptions
      */
-    public void reserveSubscription(int bytes) {
-        if (heldBytes.addAndGet(bytes) > maxBytes) {
-            heldBytes.addAndGet(-bytes);
+    public synchronized void reserveSubscription(int bytes) {
+        if (heldBytes + bytes > maxBytes) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
                     "calls and streams in flight: " + maxBytes / CALL_BYTES
                             + " (expected: fewer on this member, or a larger -Xmx)");
         }
+        heldBytes += bytes;
     }
 
     /** Releases the memory of {@link #reserveSubscription}. Call it once for each reservation. */
-    public void releaseSubscription(int bytes) {
-        heldBytes.addAndGet(-bytes);
+    public synchronized void releaseSubscription(int bytes) {
+        heldBytes -= bytes;
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        reserveSubscription(CALL_BYTES);
-        try {
-            return new Counted<>(next.startCall(call, headers));
-        } catch (RuntimeException | Error e) {
-            heldBytes.addAndGet(-CALL_BYTES);
-            throw e;
+    /**
+     * Counts a call until {@link #end}.
+     *
+     * @param reserved whether the call is entitled to the reserve of its class
+     * @throws StoreException with {@code OVERLOADED} if there is no room
+     */
+    public synchronized void begin(WorkClass work, boolean reserved) {
+        int entitled = inFlight.getOrDefault(work, 0);
+        if (reserved && (long) entitled * bytes(work) < reserveBytes(work)) {
+            heldBytes += bytes(work);
+        } else {
+            reserveSubscription(bytes(work));
+        }
+        if (reserved) {
+            inFlight.put(work, entitled + 1);
         }
     }
 
-    /** Decrements the count. gRPC invokes exactly one of the two callbacks. */
-    private final class Counted<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
-        Counted(ServerCall.Listener<Q> listener) {
-            super(listener);
+    /** Ends a call, with the arguments of its {@link #begin}. */
+    public synchronized void end(WorkClass work, boolean reserved) {
+        heldBytes -= bytes(work);
+        if (reserved) {
+            inFlight.merge(work, -1, Integer::sum);
         }
+    }
 
-        @Override
-        public void onCancel() {
-            heldBytes.addAndGet(-CALL_BYTES);
-            super.onCancel();
-        }
+    private static int bytes(WorkClass work) {
+        return work == WorkClass.HEARTBEAT ? HEARTBEAT_BYTES : CALL_BYTES;
+    }
 
-        @Override
-        public void onComplete() {
-            heldBytes.addAndGet(-CALL_BYTES);
-            super.onComplete();
-        }
+    private long reserveBytes(WorkClass work) {
+        return switch (work) {
+            case MEMBER -> Long.MAX_VALUE;
+            // One stream for each connection that the heap allows.
+            case HEARTBEAT -> heapLimitBytes / 4;
+            case ADMINISTRATION, CHANGE -> heapLimitBytes / 32;
+            case SUBSCRIPTION -> 0;
+        };
     }
 }

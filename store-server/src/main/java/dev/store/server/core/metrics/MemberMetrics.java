@@ -44,6 +44,14 @@ final class MemberMetrics implements MetricsSource {
         memory(metrics, status.getMemoryList());
         watches(metrics, replica.watchHub().stats());
         metrics.gauge("store_leases", "Number of leases.", status.getLeases());
+        metrics.gauge(
+                "store_expiry_paused",
+                "Whether this leader holds back the expiry of leases and instances.",
+                replica.expiryPause().cause() != null);
+        metrics.counter(
+                "store_expiry_paused_seconds_total",
+                "Time for which this member has paused all expiry.",
+                replica.expiryPause().total().toSeconds());
         metrics.gauge("store_revision", "Current revision.", info.revision());
     }
 

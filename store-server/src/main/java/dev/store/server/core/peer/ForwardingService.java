@@ -3,6 +3,7 @@ package dev.store.server.core.peer;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.v1.Failure;
+import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.peer.v1.ForwardingGrpc;
 import dev.store.server.core.peer.v1.Outcome;
 import dev.store.server.core.peer.v1.OutcomeBatch;
@@ -13,6 +14,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,8 +64,8 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     /** One stream. Only its event loop writes to the call. */
     private final class Session implements StreamObserver<RequestBatch> {
         private final StreamObserver<OutcomeBatch> call;
-        private final EventLoop loop = loops.next();
-        private final Batcher<Outcome> outcomes = new Batcher<>(loop, this::write);
+        private final EventLoop loop;
+        private final Batcher<Outcome> outcomes;
 
         /** The requests whose outcome is not written yet, plus one until the client half-closes. */
         private final AtomicInteger unfinished = new AtomicInteger(1);
@@ -72,6 +74,8 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
 
         Session(StreamObserver<OutcomeBatch> call) {
             this.call = call;
+            this.loop = Objects.requireNonNullElseGet(GrpcPort.MEMBER_LOOP.get(), loops::next);
+            this.outcomes = new Batcher<>(loop, this::write);
         }
 
         @Override

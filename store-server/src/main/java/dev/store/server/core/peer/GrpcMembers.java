@@ -4,6 +4,7 @@ import dev.store.api.Limits;
 import dev.store.raft.FoundingCheck;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberClients;
+import dev.store.server.core.admission.Lane;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.memory.SocketBufferAllocator;
 import dev.store.server.core.tls.NodeTls;
@@ -21,13 +22,14 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC clients for calls to other members, with one connection per endpoint. */
+/** The gRPC clients for calls to other members, with one connection per endpoint and {@link Lane}. */
 public final class GrpcMembers implements MemberClients, AutoCloseable {
     /** The largest result of a write, and the fields around it. */
     private static final int MAX_RESPONSE_BYTES = Limits.ETCD_RESULT_BYTES + 4 * 1024 * 1024;
@@ -35,6 +37,7 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
     private static final long KEEPALIVE_SECONDS = GrpcPort.PEER_PING_INTERVAL.toSeconds();
 
     private final EventLoopGroup eventLoops;
+    private final EventLoopGroup memberLoop;
     private final ClusterGuard guard;
     private final PeerSettings timeout;
     private final @Nullable NodeTls tls;
@@ -46,6 +49,17 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
      * @param tls null if TLS is off
      */
     public GrpcMembers(EventLoopGroup eventLoops, ClusterGuard guard, PeerSettings timeout, @Nullable NodeTls tls) {
+        this(eventLoops, eventLoops, guard, timeout, tls);
+    }
+
+    /** Creates a pool whose control connections run on an event loop of their own. */
+    public GrpcMembers(
+            EventLoopGroup eventLoops,
+            EventLoopGroup memberLoop,
+            ClusterGuard guard,
+            PeerSettings timeout,
+            @Nullable NodeTls tls) {
+        this.memberLoop = memberLoop;
         this.eventLoops = eventLoops;
         this.guard = guard;
         this.timeout = timeout;
@@ -81,13 +95,14 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
         Peer gone = peers.remove(clientEndpoint);
         if (gone != null) {
             gone.calls.close();
-            gone.channel.shutdown();
+            gone.control.shutdown();
+            gone.forwarding.shutdown();
         }
     }
 
     /** A channel to a member, for peer services other than {@link MemberCalls}. Its calls carry this cluster's id. */
     public Channel channel(String clientEndpoint) {
-        ManagedChannel channel = peer(clientEndpoint).channel;
+        ManagedChannel channel = peer(clientEndpoint).control;
         return ClientInterceptors.intercept(channel, new ClientInterceptor() {
             @Override
             public <Q, A> ClientCall<Q, A> interceptCall(
@@ -112,7 +127,10 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
 
     @Override
     public void close() {
-        peers.values().forEach(peer -> peer.channel.shutdownNow());
+        peers.values().forEach(peer -> {
+            peer.control.shutdownNow();
+            peer.forwarding.shutdownNow();
+        });
         peers.clear();
         if (tls != null) {
             tls.close();
@@ -121,23 +139,37 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
 
     private Peer peer(String clientEndpoint) {
         Peer peer = peers.computeIfAbsent(clientEndpoint, this::connect);
-        peer.reconnectPolicy.beforeCall();
+        peer.reconnectPolicies.forEach(ReconnectPolicy::beforeCall);
         return peer;
     }
 
     private Peer connect(String clientEndpoint) {
-        ManagedChannel channel = dial(clientEndpoint);
+        ManagedChannel forwarding = dial(clientEndpoint, Lane.FORWARDING);
+        ManagedChannel control = dial(clientEndpoint, Lane.CONTROL);
         return new Peer(
-                channel,
-                new RemoteMember(clientEndpoint, channel, guard, timeout, eventLoops.next()),
-                new ReconnectPolicy(channel, System::nanoTime));
+                forwarding,
+                control,
+                new RemoteMember(
+                        clientEndpoint,
+                        new RemoteMember.Connection(forwarding, eventLoops.next()),
+                        new RemoteMember.Connection(control, memberLoop.next()),
+                        guard,
+                        timeout),
+                List.of(
+                        new ReconnectPolicy(forwarding, System::nanoTime),
+                        new ReconnectPolicy(control, System::nanoTime)));
     }
 
     /** Returns a new channel to a member's client port, which the caller must shut down. */
     public ManagedChannel dial(String clientEndpoint) {
+        return dial(clientEndpoint, Lane.CLIENT);
+    }
+
+    private ManagedChannel dial(String clientEndpoint, Lane lane) {
         Endpoint endpoint = Endpoint.parse(clientEndpoint);
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                .eventLoopGroup(eventLoops)
+                .eventLoopGroup(lane == Lane.CONTROL ? memberLoop : eventLoops)
+                .flowControlWindow(lane.windowBytes())
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 // The JVM's proxy settings are meant for identity providers and collectors, not for members.
@@ -146,10 +178,15 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveWithoutCalls(true)
                 .disableRetry();
-        SslContext encryption = tls == null ? null : tls.dialing();
+        SslContext encryption = tls == null ? null : tls.dialing(lane);
         return (encryption == null ? builder.usePlaintext() : builder.sslContext(encryption)).build();
     }
 
-    private record Peer(ManagedChannel channel, RemoteMember calls, ReconnectPolicy reconnectPolicy) {}
+    private record Peer(
+            ManagedChannel forwarding,
+            ManagedChannel control,
+            RemoteMember calls,
+            List<ReconnectPolicy> reconnectPolicies) {}
 }

@@ -83,6 +83,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
             case COMMAND -> calls.propose(request.getCommand()).thenApply(outcome::setResult);
             case READ_INDEX -> readIndex(request.getReadIndex()).thenApply(outcome::setReadIndex);
             case STANDING -> standing().thenApply(outcome::setStanding);
+            case KEEP_ALIVE -> keepAlive(request.getKeepAlive()).thenApply(outcome::setKeepAlive);
             case KIND_NOT_SET ->
                 CompletableFuture.failedFuture(new StoreException(
                         ErrorCode.UNIMPLEMENTED, "this member does not know the kind of the request"));
@@ -105,7 +106,15 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void keepAlive(KeepAliveRequest request, StreamObserver<KeepAliveReply> call) {
-        UnaryResponses.respond(call, () -> calls.keepAlive(request.getNamespace(), request.getLeaseIdsList()));
+        UnaryResponses.respond(call, () -> keepAlive(request));
+    }
+
+    private CompletableFuture<KeepAliveReply> keepAlive(KeepAliveRequest request) {
+        MemberTerm asker = new MemberTerm(
+                request.getAsker().getMember(), request.getAsker().getTerm());
+        return request.hasAsker()
+                ? calls.keepAlive(asker, request.getNamespace(), request.getLeaseIdsList())
+                : calls.keepAlive(request.getNamespace(), request.getLeaseIdsList());
     }
 
     @Override

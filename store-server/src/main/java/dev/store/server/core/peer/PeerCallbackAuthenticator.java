@@ -8,10 +8,12 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberClients;
+import dev.store.server.core.admission.BufferedCallListener;
 import dev.store.server.core.peer.v1.VouchRequest;
 import dev.store.server.core.peer.v1.VouchResponse;
 import dev.store.server.core.peer.v1.VoucherGrpc;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -96,7 +98,7 @@ public final class PeerCallbackAuthenticator implements ServerInterceptor {
                         refuse(call, refused(member));
                     }
                 },
-                MoreExecutors.directExecutor());
+                Context.current().fixedContextExecutor(MoreExecutors.directExecutor()));
         return held;
     }
 

@@ -37,6 +37,7 @@ import dev.store.server.core.peer.v1.TransferLeadershipRequest;
 import dev.store.server.core.peer.v1.TransferLeadershipResponse;
 import dev.store.server.settings.PeerSettings;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.AbstractStub;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
@@ -64,26 +65,45 @@ final class RemoteMember implements MemberCalls {
     /** Reads have their own stream, with their own timeout, so that they do not queue behind commands. */
     private final Forwarder reads;
 
-    RemoteMember(String endpoint, ManagedChannel channel, ClusterGuard guard, PeerSettings timeouts, EventLoop loop) {
+    private final Forwarder keepAlives;
+    private final Connection forwarding;
+    private volatile CompletableFuture<?> lastStanding = CompletableFuture.completedFuture(null);
+    private final MemberGrpc.MemberFutureStub forwardingStub;
+
+    /** A connection to the member, and an event loop of its group. */
+    record Connection(ManagedChannel channel, EventLoop loop) {}
+
+    /**
+     * @param forwarding carries the reads and writes of clients, on the clients' event loops
+     * @param control carries all other calls
+     */
+    RemoteMember(
+            String endpoint, Connection forwarding, Connection control, ClusterGuard guard, PeerSettings timeouts) {
         this.endpoint = endpoint;
-        this.stub = MemberGrpc.newFutureStub(channel)
-                .withInterceptors(new DetachedContextInterceptor())
-                .withCallCredentials(guard);
         this.timeouts = timeouts;
         this.guard = guard;
-        ForwardingGrpc.ForwardingStub streams = ForwardingGrpc.newStub(channel)
-                .withInterceptors(new DetachedContextInterceptor())
-                .withCallCredentials(guard);
-        this.writes = new Forwarder(() ->
-                new ForwardingStream(endpoint, streams, loop, timeouts.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN));
-        this.reads = new Forwarder(
-                () -> new ForwardingStream(endpoint, streams, loop, timeouts.readTimeout(), ErrorCode.UNREACHABLE));
+        this.forwarding = forwarding;
+        this.stub = guarded(MemberGrpc.newFutureStub(control.channel));
+        this.forwardingStub = guarded(MemberGrpc.newFutureStub(forwarding.channel));
+        this.writes = forwarder(forwarding, timeouts.proposeTimeout(), ErrorCode.OUTCOME_UNKNOWN);
+        this.reads = forwarder(forwarding, timeouts.readTimeout(), ErrorCode.UNREACHABLE);
+        this.keepAlives = forwarder(control, timeouts.readTimeout(), ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    private <S extends AbstractStub<S>> S guarded(S plain) {
+        return plain.withInterceptors(new DetachedContextInterceptor()).withCallCredentials(guard);
+    }
+
+    private Forwarder forwarder(Connection connection, Duration timeout, ErrorCode ifLost) {
+        return new Forwarder(() -> new ForwardingStream(
+                endpoint, guarded(ForwardingGrpc.newStub(connection.channel)), connection.loop, timeout, ifLost));
     }
 
     /** Closes the long-lived calls to this member. Requests in flight still get their results. */
     void close() {
         writes.close();
         reads.close();
+        keepAlives.close();
     }
 
     @Override
@@ -92,7 +112,11 @@ final class RemoteMember implements MemberCalls {
                 writes.trySend(Request.newBuilder().setCommand(command));
         return streamed != null
                 ? streamed.thenApply(Outcome::getResult)
-                : changing(within(timeouts.proposeTimeout()).propose(command), Function.identity());
+                : changing(
+                        forwardingStub
+                                .withDeadlineAfter(timeouts.proposeTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                                .propose(command),
+                        Function.identity());
     }
 
     @Override
@@ -110,7 +134,12 @@ final class RemoteMember implements MemberCalls {
     @Override
     public CompletableFuture<MemberTerm> currentTerm() {
         StandingRequest request = StandingRequest.getDefaultInstance();
-        CompletableFuture<Outcome> streamed = reads.trySend(Request.newBuilder().setStanding(request));
+        // A request that is repeated before its response has come must not wait behind clients too.
+        CompletableFuture<Outcome> streamed =
+                lastStanding.isDone() ? reads.trySend(Request.newBuilder().setStanding(request)) : null;
+        if (streamed != null) {
+            lastStanding = streamed;
+        }
         return streamed != null
                 ? streamed.thenApply(outcome -> toStanding(outcome.getStanding()))
                 : reading(within(timeouts.readTimeout()).standing(request), RemoteMember::toStanding);
@@ -142,6 +171,25 @@ final class RemoteMember implements MemberCalls {
                 .addAllLeaseIds(leaseIds)
                 .build();
         return changing(within(timeouts.readTimeout()).keepAlive(request), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
+        CompletableFuture<Outcome> streamed = keepAlives.trySend(Request.newBuilder()
+                .setKeepAlive(KeepAliveRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .addAllLeaseIds(leaseIds)
+                        .setAsker(ReadIndexRequest.newBuilder()
+                                .setMember(asker.member())
+                                .setTerm(asker.term()))));
+        if (streamed == null) {
+            return keepAlive(namespace, leaseIds);
+        }
+        // An older version knows only the unary method.
+        return streamed.thenApply(Outcome::getKeepAlive)
+                .exceptionallyCompose(failure -> GrpcErrors.fromGrpc(failure).code() == ErrorCode.UNIMPLEMENTED
+                        ? keepAlive(namespace, leaseIds)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override
@@ -183,6 +231,8 @@ final class RemoteMember implements MemberCalls {
 
     @Override
     public CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
+        // Any member may be the next leader, and a failover should not have to connect first.
+        forwarding.channel.getState(true);
         return reading(within(timeouts.readTimeout()).exchangeHealth(caller), Function.identity());
     }
 

@@ -4,6 +4,7 @@ import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_1_1;
 import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_2;
 
 import dev.store.raft.MemberTls;
+import dev.store.server.core.admission.Lane;
 import dev.store.server.settings.ClientCertificates;
 import dev.store.server.settings.TlsMode;
 import dev.store.server.settings.TlsSettings;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -54,6 +56,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
      */
     private static final int SESSION_SECONDS = 1;
 
+    private static final int WAITING_STEPS_PER_THREAD = 16;
     private static final int POLL_SECONDS = 2;
 
     /** Set on connections whose client certificate authenticates the caller. */
@@ -69,7 +72,9 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private final TlsConnections connections;
     private final ReloadingTrustManager members;
     private final CertificateExpiry expiry;
-    private final ThreadPoolExecutor handshakes;
+    private final ThreadPoolExecutor handshakes =
+            pool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), "store-tls");
+    private final ThreadPoolExecutor memberHandshakes = pool(1, "store-tls-members");
     private final ScheduledExecutorService poller;
     private final ReloadingTrustManager clientTrust;
 
@@ -82,7 +87,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private volatile @Nullable String persistentProblem;
 
     /** Recreated on each reload, so that no session is resumed whose certificate may have been revoked since. */
-    private record Contexts(SslContext grpc, SslContext http, SslContext dialing) {}
+    private record Contexts(SslContext grpc, SslContext http, Map<Lane, SslContext> dialing) {}
 
     private NodeTls(TlsSettings settings, String node, Map<String, Path> providerAuthorities, Clock clock) {
         this.names = new MemberNames(settings.memberName());
@@ -97,19 +102,22 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         take(credentials);
         this.members = new ReloadingTrustManager(this::credentials, names, dialed);
         this.clientTrust = new ReloadingTrustManager(this::credentials, null, dialed);
-        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.handshakes = new ThreadPoolExecutor(
+        this.contexts = contexts();
+        // A dedicated thread, because the files may be on a network file system that hangs.
+        this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
+        var unused = poller.scheduleWithFixedDelay(this::poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static ThreadPoolExecutor pool(int threads, String name) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
                 threads,
                 10,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("store-tls", true));
-        handshakes.allowCoreThreadTimeOut(true);
-        this.contexts = contexts();
-        // A dedicated thread, because the files may be on a network file system that hangs.
-        this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
-        var unused = poller.scheduleWithFixedDelay(this::poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
+                new DefaultThreadFactory(name, true));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private Contexts contexts() {
@@ -117,13 +125,19 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         ClientAuth auth = clientCertificates == ClientCertificates.REQUIRE ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
         ClientAuth overHttp = clientCertificates == ClientCertificates.NONE ? ClientAuth.NONE : auth;
         try {
+            Map<Lane, SslContext> dialing = new EnumMap<>(Lane.class);
+            for (Lane lane : List.of(Lane.FORWARDING, Lane.CONTROL)) {
+                dialing.put(
+                        lane, common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2, lane.protocol()));
+            }
+            dialing.put(Lane.CLIENT, common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2));
             return new Contexts(
                     // Members connect to this port too, so it asks for a certificate whatever the setting for clients
                     // is. ALPN prefers HTTP/1.1, because gRPC clients offer only HTTP/2: a client that offers both is
                     // not a gRPC client, and gRPC would reject its requests.
                     common(SslContextBuilder.forServer(key).clientAuth(auth), clientTrust, HTTP_1_1, HTTP_2),
                     common(SslContextBuilder.forServer(key).clientAuth(overHttp), clientTrust, HTTP_2, HTTP_1_1),
-                    common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2));
+                    dialing);
         } catch (SSLException e) {
             throw new IllegalStateException("this JDK does not support TLS", e);
         }
@@ -172,7 +186,15 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         if (settings.clientCertificates() != ClientCertificates.NONE) {
             connection.attr(SERVED_BY).set(this);
         }
-        connection.pipeline().addFirst(new TlsDetector(contexts.grpc, this, handshakes));
+        connection.pipeline().addFirst(new TlsDetector(contexts.grpc, this, step -> (Lane.of(connection) == Lane.CLIENT
+                        ? handshakes
+                        : memberHandshakes)
+                .execute(step)));
+    }
+
+    /** Whether so many steps of clients' handshakes wait for a thread that further ones should not begin. */
+    public boolean handshakesWait() {
+        return handshakes.getQueue().size() > WAITING_STEPS_PER_THREAD * handshakes.getMaximumPoolSize();
     }
 
     /** Like {@link #serveGrpc}, for a connection of the HTTP port. */
@@ -182,8 +204,8 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     /** The TLS context for connecting to other members; null if those connections use plain text. */
-    public @Nullable SslContext dialing() {
-        return dialsWithTls() ? contexts.dialing : null;
+    public @Nullable SslContext dialing(Lane lane) {
+        return dialsWithTls() ? contexts.dialing.get(lane) : null;
     }
 
     /** The certificate that authenticates the client of a connection; null if there is none. */
@@ -326,5 +348,6 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     public void close() {
         poller.shutdownNow();
         handshakes.shutdown();
+        memberHandshakes.shutdown();
     }
 }

@@ -42,6 +42,16 @@ public final class ConnectionRegistry {
         return new Listener();
     }
 
+    /** Like {@link #listener()}, for connections that pass a triage first. */
+    public ServerChannel listener(ConnectionTriage triage) {
+        return triage.listener(this::prepare, this::opened);
+    }
+
+    /** Whether the TLS threads have a backlog. */
+    public boolean handshakesWait() {
+        return tls != null && tls.handshakesWait();
+    }
+
     /** Closes the connection of a client that does not read its responses. */
     public void disconnect(SocketAddress caller) {
         Channel connection = open.remove(caller);
@@ -64,7 +74,7 @@ public final class ConnectionRegistry {
                 : null;
     }
 
-    private void opened(Channel connection) {
+    private void prepare(Channel connection) {
         if (http != null || tls != null) {
             connection.pipeline().addFirst(new ProtocolDetector(http));
         }
@@ -74,6 +84,9 @@ public final class ConnectionRegistry {
         if (http != null) {
             EarlyHalfClose.install(connection);
         }
+    }
+
+    private void opened(Channel connection) {
         SocketAddress caller = connection.remoteAddress();
         if (caller != null) {
             open.put(caller, connection);
@@ -86,6 +99,7 @@ public final class ConnectionRegistry {
         protected int doReadMessages(List<Object> accepted) throws Exception {
             int count = super.doReadMessages(accepted);
             for (Object connection : accepted.subList(accepted.size() - Math.max(0, count), accepted.size())) {
+                prepare((Channel) connection);
                 opened((Channel) connection);
             }
             return count;

@@ -112,8 +112,11 @@ final class DiscoveryService {
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> NameRange.of(request.getRef().getService())),
                         this::updateInstance)
-                .unary(DiscoveryGrpc.getHeartbeatMethod(), BEATS, this::beat)
-                .pipelined(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, MAX_HEARTBEATS_IN_FLIGHT, this::beat)
+                .unary(DiscoveryGrpc.getHeartbeatMethod(), BEATS, (caller, request) -> beat(caller, request, false))
+                .pipelined(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, MAX_HEARTBEATS_IN_FLIGHT, () -> {
+                    Heartbeats.Cadence cadence = new Heartbeats.Cadence();
+                    return (caller, request) -> beat(caller, request, cadence.next());
+                })
                 .unary(
                         DiscoveryGrpc.getUpdateCheckMethod(),
                         MethodPermission.write(
@@ -234,14 +237,14 @@ final class DiscoveryService {
                 .build());
     }
 
-    private CompletableFuture<HeartbeatResponse> beat(Caller caller, HeartbeatRequest request) {
+    private CompletableFuture<HeartbeatResponse> beat(Caller caller, HeartbeatRequest request, boolean periodic) {
         InstanceRequests.between("refs", request.getRefsCount(), 1, Limits.HEARTBEAT_INSTANCES);
         List<Heartbeats.Beat> beats = new ArrayList<>(request.getRefsCount());
         for (int i = 0; i < request.getRefsCount(); i++) {
             InstanceKey key = InstanceRequests.ref("refs[" + i + "]", request.getRefs(i));
             beats.add(new Heartbeats.Beat(key, request.getRefs(i).getRegistration()));
         }
-        return registry.records().fresh(FROM_MEMORY).thenCompose(revision -> heartbeats.beat(caller, beats));
+        return registry.records().fresh(FROM_MEMORY).thenCompose(revision -> heartbeats.beat(caller, beats, periodic));
     }
 
     private CompletableFuture<UpdateCheckResponse> updateCheck(Caller caller, UpdateCheckRequest request) {

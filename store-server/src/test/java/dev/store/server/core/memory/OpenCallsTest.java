@@ -5,51 +5,49 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.GetRequest;
-import dev.store.api.v1.GetResponse;
-import dev.store.api.v1.KVGrpc;
-import dev.store.server.testing.NoopServerCall;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
+import dev.store.server.core.admission.WorkClass;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limit on calls in flight. */
 class OpenCallsTest {
-    private final OpenCalls calls = new OpenCalls(2);
+    private final OpenCalls calls = new OpenCalls(64);
 
-    private ServerCall.Listener<GetRequest> open(ServerCallHandler<GetRequest, GetResponse> handler) {
-        return calls.interceptCall(new NoopServerCall<>(KVGrpc.getGetMethod()), new Metadata(), handler);
-    }
-
-    private ServerCall.Listener<GetRequest> open() {
-        return open((call, headers) -> new ServerCall.Listener<>() {});
+    /** Opens calls until one is refused, and returns their number. */
+    private int fill(WorkClass work, boolean reserved) {
+        for (int admitted = 0; ; admitted++) {
+            try {
+                calls.begin(work, reserved);
+            } catch (StoreException e) {
+                assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED);
+                assertThat(e).hasMessageContaining("calls and streams in flight: 64");
+                return admitted;
+            }
+        }
     }
 
     @Test
     void aCallOverTheLimitIsRejectedUntilAnotherCompletes() {
-        ServerCall.Listener<GetRequest> first = open();
-        ServerCall.Listener<GetRequest> second = open();
-        assertThat(calls.memory().heldBytes()).isEqualTo(calls.memory().maxBytes());
+        assertThat(fill(WorkClass.SUBSCRIPTION, true)).isEqualTo(64);
+        assertThatThrownBy(() -> calls.reserveSubscription(1)).isInstanceOf(StoreException.class);
 
-        assertThatThrownBy(this::open)
-                .isInstanceOfSatisfying(StoreException.class, refusal -> assertThat(refusal.code())
-                        .isEqualTo(ErrorCode.OVERLOADED))
-                .hasMessageContaining("calls and streams in flight: 2");
+        calls.end(WorkClass.SUBSCRIPTION, true);
 
-        first.onComplete();
-        open().onCancel();
-        second.onCancel();
-        assertThat(calls.memory().heldBytes()).isZero();
+        assertThat(fill(WorkClass.SUBSCRIPTION, true)).isOne();
     }
 
     @Test
-    void aCallThatFailsAsItBeginsTakesNoRoom() {
-        assertThatThrownBy(() -> open((call, headers) -> {
-                    throw new IllegalStateException("refused below");
-                }))
-                .hasMessage("refused below");
+    void noClassTakesTheReserveOfAnother() {
+        fill(WorkClass.SUBSCRIPTION, true);
 
-        assertThat(calls.memory().heldBytes()).isZero();
+        assertThat(fill(WorkClass.CHANGE, true)).isPositive();
+        assertThat(fill(WorkClass.HEARTBEAT, true)).isPositive();
+        assertThat(fill(WorkClass.ADMINISTRATION, true)).isPositive();
+    }
+
+    @Test
+    void theSurplusStreamsOfOneConnectionLeaveTheReserveToOthers() {
+        fill(WorkClass.HEARTBEAT, false);
+
+        assertThat(fill(WorkClass.HEARTBEAT, true)).isPositive();
     }
 }

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Processes instance heartbeats. A heartbeat normally renews a lease in the leader's memory; only reviving an expired
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Heartbeats {
     private static final int ATTEMPTS = 3;
+    private static final long MIN_LINGERING_TTL_MS = 5_000;
 
     private final Replica replica;
     private final Records records;
@@ -48,15 +50,31 @@ public final class Heartbeats {
      */
     public record Beat(InstanceKey key, String registration) {}
 
-    /** Renews instances, and returns an outcome for each. */
-    public CompletableFuture<HeartbeatResponse> beat(Caller caller, List<Beat> beats) {
+    /**
+     * Renews instances, and returns an outcome for each.
+     *
+     * @param periodic whether the client sends heartbeats seconds apart, and so does not mind a short wait
+     */
+    public CompletableFuture<HeartbeatResponse> beat(Caller caller, List<Beat> beats, boolean periodic) {
         HeartbeatOutcome[] outcomes = new HeartbeatOutcome[beats.size()];
-        return new Round(caller, beats, outcomes)
+        return new Round(caller, beats, outcomes, periodic)
                 .run(indexes(beats.size()), 1)
                 .thenApply(revision -> HeartbeatResponse.newBuilder()
                         .setHeader(headers.at(revision))
                         .addAllOutcomes(Arrays.asList(outcomes))
                         .build());
+    }
+
+    /** Tells whether the messages of one stream come seconds apart. Used by one thread at a time. */
+    public static final class Cadence {
+        private long lastNanos = System.nanoTime();
+
+        /** Records a message, and returns whether the stream was silent for a second before it. */
+        public boolean next() {
+            long before = lastNanos;
+            lastNanos = System.nanoTime();
+            return lastNanos - before >= TimeUnit.SECONDS.toNanos(1);
+        }
     }
 
     private static List<Integer> indexes(int count) {
@@ -71,8 +89,10 @@ public final class Heartbeats {
         private final Caller caller;
         private final List<Beat> beats;
         private final HeartbeatOutcome[] outcomes;
+        private boolean mayLinger;
 
-        Round(Caller caller, List<Beat> beats, HeartbeatOutcome[] outcomes) {
+        Round(Caller caller, List<Beat> beats, HeartbeatOutcome[] outcomes, boolean periodic) {
+            this.mayLinger = periodic;
             this.caller = caller;
             this.beats = beats;
             this.outcomes = outcomes;
@@ -91,6 +111,7 @@ public final class Heartbeats {
                 LiveInstance live = view.find(caller.namespace(), sign.key);
                 boolean own = live != null && live.belongsTo(sign.registration);
                 if (live != null && own && live.ephemeral() && live.leaseId() != 0) {
+                    mayLinger &= live.instance().getTtlMs() >= MIN_LINGERING_TTL_MS;
                     leases.computeIfAbsent(live.leaseId(), id -> new ArrayList<>(1))
                             .add(index);
                 } else if (attempt == 1) {
@@ -132,7 +153,10 @@ public final class Heartbeats {
             if (leases.isEmpty()) {
                 return CompletableFuture.completedFuture(replica.info().revision());
             }
-            return replica.keepAlive(caller.namespace(), List.copyOf(leases.keySet()))
+            List<Long> ids = List.copyOf(leases.keySet());
+            return (mayLinger
+                            ? replica.keepAliveSoon(caller.namespace(), ids)
+                            : replica.keepAlive(caller.namespace(), ids))
                     .thenApply(reply -> {
                         for (RenewedLease lease : reply.getLeasesList()) {
                             for (int index : leases.getOrDefault(lease.getLeaseId(), List.of())) {

@@ -1,4 +1,4 @@
-package dev.store.server.core.peer;
+package dev.store.server.core.admission;
 
 import io.grpc.ServerCall;
 import java.util.ArrayList;
@@ -10,15 +10,20 @@ import org.jspecify.annotations.Nullable;
  * A call listener that buffers events until the call's handler is started. The buffer stays small, because no messages
  * have been requested yet.
  */
-final class BufferedCallListener<Q> extends ServerCall.Listener<Q> {
+public final class BufferedCallListener<Q> extends ServerCall.Listener<Q> {
     private final List<Consumer<ServerCall.Listener<Q>>> held = new ArrayList<>();
     private ServerCall.@Nullable Listener<Q> served;
 
     /** Replays the buffered events to the handler's listener, and forwards all later ones. */
-    synchronized void serve(ServerCall.Listener<Q> by) {
-        served = by;
-        held.forEach(event -> event.accept(by));
-        held.clear();
+    public synchronized void serve(ServerCall.Listener<Q> by) {
+        // A replayed event can cause further ones, which must not overtake the rest.
+        try {
+            while (!held.isEmpty()) {
+                held.remove(0).accept(by);
+            }
+        } finally {
+            served = by;
+        }
     }
 
     private void pass(Consumer<ServerCall.Listener<Q>> event) {

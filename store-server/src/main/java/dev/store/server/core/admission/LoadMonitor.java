@@ -1,0 +1,65 @@
+package dev.store.server.core.admission;
+
+import dev.store.raft.v1.ClientLoad;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Measures whether the ports of this member keep up with their clients. The leader pauses expiry while they do not. */
+public final class LoadMonitor {
+    /** How often to call {@link #check}. */
+    public static final Duration INTERVAL = Duration.ofMillis(250);
+
+    /** A finding lasts for this many checks, so that the next health report carries it. */
+    private static final int HELD_CHECKS = 5;
+
+    /** An event loop delays heartbeats if it has not run a task after this many checks. */
+    private static final int DELAYED_CHECKS = 4;
+
+    /** The number of checks since each event loop last ran a probe. */
+    private final Map<EventExecutor, AtomicInteger> loops = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean backlog = new AtomicBoolean();
+
+    // Used only by the checking thread.
+    private long checks;
+    private long backlogUntilCheck;
+    private long delayedUntilCheck;
+
+    /** Adds event loops that read heartbeats. */
+    public void watch(EventLoopGroup group) {
+        group.forEach(loop -> loops.put(loop, new AtomicInteger()));
+    }
+
+    /** Records that a heartbeat, or a connection that may carry one, was refused or had to wait. */
+    public void noteBacklog() {
+        backlog.set(true);
+    }
+
+    /** Probes the event loops, and returns the current load. */
+    public ClientLoad check() {
+        checks++;
+        loops.keySet().removeIf(EventExecutor::isShuttingDown);
+        loops.forEach((loop, missed) -> {
+            int late = missed.getAndIncrement();
+            if (late == 0) {
+                loop.execute(() -> missed.set(0));
+            } else if (late < DELAYED_CHECKS) {
+                noteBacklog();
+            } else {
+                delayedUntilCheck = checks + HELD_CHECKS;
+            }
+        });
+        if (backlog.getAndSet(false)) {
+            backlogUntilCheck = checks + HELD_CHECKS;
+        }
+        if (checks < delayedUntilCheck) {
+            return ClientLoad.CLIENT_LOAD_DELAYED;
+        }
+        return checks < backlogUntilCheck ? ClientLoad.CLIENT_LOAD_BACKLOG : ClientLoad.CLIENT_LOAD_UNSPECIFIED;
+    }
+}

@@ -1,0 +1,190 @@
+package dev.store.server.core.admission;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the gRPC and HTTP connections of a member within its memory and its file limit, and keeps room for vital work.
+ *
+ * <p>A connection is <em>busy</em> while it has a call in flight. Ordinary work may keep {@code capacity} connections busy, and heartbeats
+ * half of the reserve in addition. Over the capacity, each new connection closes those that have been idle longest. Their clients reconnect
+ * when they have a call. So the rest of the reserve stays free for clients that come to be served, or to be told that the member is full.
+ */
+public final class Sockets {
+    private static final AttributeKey<Usage> USAGE = AttributeKey.valueOf("store-socket-usage");
+
+    /** A new connection has this long to make its first call. */
+    private static final long MIN_IDLE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The files that are left to storage, members and health checks. */
+    private static final int OTHER_FILES = 1_500;
+
+    private final int capacity;
+    private final int reserve;
+    private final LongSupplier nanoClock;
+
+    /** The connections without a call, the one that has been idle longest first. */
+    @GuardedBy("this")
+    private final Set<Usage> idle = new LinkedHashSet<>();
+
+    @GuardedBy("this")
+    private int open;
+
+    @GuardedBy("this")
+    private int busy;
+
+    /** The state of one connection. Guarded by the enclosing object. */
+    private static final class Usage {
+        final Channel connection;
+        int calls;
+        long idleSinceNanos;
+        boolean closed;
+
+        Usage(Channel connection) {
+            this.connection = connection;
+        }
+    }
+
+    Sockets(int wanted, long fileLimit, LongSupplier nanoClock) {
+        long files = fileLimit - Math.min(OTHER_FILES, fileLimit / 2);
+        this.capacity = (int) Math.min(wanted, files / 6 * 5);
+        this.reserve = capacity / 5;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Creates a table for the wanted number of connections, or for as many as the file limit of the process allows. */
+    public static Sockets withinFileLimit(int wanted) {
+        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : 0;
+        return new Sockets(wanted, files > 0 ? files : Integer.MAX_VALUE, System::nanoTime);
+    }
+
+    /** The number of connections that ordinary work may keep busy. */
+    public int capacity() {
+        return capacity;
+    }
+
+    /** The number of open client connections. */
+    public synchronized int size() {
+        return open;
+    }
+
+    /** Counts a new connection, or returns false if it must be closed. Afterwards call either {@link #track} or {@link #abandon}. */
+    public boolean tryOpen() {
+        List<Usage> evicted = new ArrayList<>(0);
+        boolean room;
+        synchronized (this) {
+            Iterator<Usage> oldest = idle.iterator();
+            // Two for one, so that the number falls back to the capacity.
+            while (open >= capacity && evicted.size() < 2 && oldest.hasNext()) {
+                Usage usage = oldest.next();
+                if (nanoClock.getAsLong() - usage.idleSinceNanos < MIN_IDLE_NANOS) {
+                    break;
+                }
+                oldest.remove();
+                evicted.add(usage);
+            }
+            room = open - evicted.size() < capacity + reserve;
+            open += room ? 1 : 0;
+        }
+        evicted.forEach(usage -> evict(usage.connection));
+        return room;
+    }
+
+    private static void evict(Channel connection) {
+        var unused = connection.close();
+    }
+
+    /** Stops counting a connection that was closed before it was tracked. */
+    public synchronized void abandon() {
+        open--;
+    }
+
+    /** Tracks a counted connection until it closes. It must be registered with its event loop. */
+    public void track(Channel connection) {
+        Usage usage = new Usage(connection);
+        connection.attr(USAGE).set(usage);
+        markIdle(usage);
+        connection.closeFuture().addListener(done -> closed(usage));
+    }
+
+    /** Whether {@link #track} was called for a connection. */
+    public static boolean isTracked(Channel connection) {
+        return connection.attr(USAGE).get() != null;
+    }
+
+    private synchronized void closed(Usage usage) {
+        usage.closed = true;
+        idle.remove(usage);
+        open--;
+    }
+
+    private synchronized void markIdle(Usage usage) {
+        if (!usage.closed) {
+            usage.idleSinceNanos = nanoClock.getAsLong();
+            idle.add(usage);
+        }
+    }
+
+    /**
+     * Counts a call until {@link #end}.
+     *
+     * @param connection null for a call within the process
+     * @throws StoreException with {@code OVERLOADED} if too many other connections are busy
+     */
+    public void begin(@Nullable Channel connection, WorkClass work) {
+        Usage usage = connection == null ? null : connection.attr(USAGE).get();
+        if (usage != null && !tryBegin(usage, work)) {
+            throw new StoreException(
+                    ErrorCode.OVERLOADED,
+                    "connections in use: " + capacity
+                            + " (expected: fewer on this member, or a larger heap and file limit)");
+        }
+    }
+
+    private synchronized boolean tryBegin(Usage usage, WorkClass work) {
+        // A connection that got in with a heartbeat is an admitted application, and may do everything.
+        if (usage.calls == 0) {
+            int limit =
+                    switch (work) {
+                        case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
+                        case HEARTBEAT -> capacity + reserve / 2;
+                        case CHANGE, SUBSCRIPTION -> capacity;
+                    };
+            if (busy >= limit) {
+                return false;
+            }
+            busy++;
+            idle.remove(usage);
+        }
+        usage.calls++;
+        return true;
+    }
+
+    /** Ends a call that {@link #begin} has admitted. */
+    public void end(@Nullable Channel connection) {
+        Usage usage = connection == null ? null : connection.attr(USAGE).get();
+        if (usage != null) {
+            synchronized (this) {
+                if (--usage.calls == 0) {
+                    busy--;
+                    markIdle(usage);
+                }
+            }
+        }
+    }
+}

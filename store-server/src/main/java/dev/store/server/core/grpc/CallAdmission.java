@@ -1,0 +1,222 @@
+package dev.store.server.core.grpc;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.server.core.admission.BufferedCallListener;
+import dev.store.server.core.admission.Lane;
+import dev.store.server.core.admission.LoadMonitor;
+import dev.store.server.core.admission.Pacer;
+import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.WorkClass;
+import dev.store.server.core.memory.OpenCalls;
+import dev.store.server.core.transport.ConnectionRegistry;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.AttributeKey;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Admits calls by their {@link WorkClass}: against the connection limits, against the memory for calls, and at the pace of the event loop. */
+final class CallAdmission implements ServerInterceptor {
+    /** The header of a health check with which a client asks whether it could move to this member. */
+    private static final Metadata.Key<String> PROBE = Metadata.Key.of("store-probe", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The calls of a connection that are entitled to a reserve. */
+    private static final AttributeKey<ReserveShare> SHARE = AttributeKey.valueOf("store-reserve-share");
+
+    private static final int SUBSCRIPTIONS_PER_TURN = 64;
+
+    private final ConnectionRegistry connections;
+    private final ConnectionLimit limit;
+    private final Sockets sockets;
+    private final OpenCalls calls;
+    private final LoadMonitor load;
+    private final Map<String, WorkClass> classes = new ConcurrentHashMap<>();
+    private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
+
+    /** Keeps one connection from taking a whole reserve. */
+    private record ReserveShare(AtomicInteger heartbeats, AtomicInteger other) {
+        static final int CALLS = 16;
+
+        static AtomicInteger of(@Nullable Channel connection, WorkClass work) {
+            if (connection == null || work == WorkClass.SUBSCRIPTION) {
+                return new AtomicInteger();
+            }
+            ReserveShare share = connection.attr(SHARE).get();
+            if (share == null) {
+                share = new ReserveShare(new AtomicInteger(), new AtomicInteger());
+                connection.attr(SHARE).set(share);
+            }
+            return work == WorkClass.HEARTBEAT ? share.heartbeats : share.other;
+        }
+    }
+
+    CallAdmission(
+            ConnectionRegistry connections, ConnectionLimit limit, Sockets sockets, OpenCalls calls, LoadMonitor load) {
+        this.connections = connections;
+        this.limit = limit;
+        this.sockets = sockets;
+        this.calls = calls;
+        this.load = load;
+    }
+
+    /** An interceptor for peer services. It refuses nothing, and keeps the connection of an older member from looking idle. */
+    ServerInterceptor forMembers() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                Channel connection = connections.of(call.getAttributes());
+                sockets.begin(connection, WorkClass.MEMBER);
+                Context context = connection == null
+                        ? Context.current()
+                        : Context.current().withValue(GrpcPort.MEMBER_LOOP, connection.eventLoop());
+                return start(() -> Contexts.interceptCall(context, call, headers, next), () -> sockets.end(connection));
+            }
+        };
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Channel connection = connections.of(call.getAttributes());
+        if (connection != null && Lane.of(connection) == Lane.CONTROL) {
+            throw new StoreException(ErrorCode.UNIMPLEMENTED, "this connection is for calls between members");
+        }
+        WorkClass work = classify(call.getMethodDescriptor(), headers, connection == null);
+        limit.admit(call.getAttributes(), work);
+        Runnable release;
+        try {
+            release = acquire(connection, work);
+        } catch (StoreException e) {
+            if (work == WorkClass.HEARTBEAT) {
+                load.noteBacklog();
+            }
+            throw e;
+        }
+        // Unary calls are not paced, so that requests for a lock keep their order.
+        boolean paced = work == WorkClass.SUBSCRIPTION
+                && !call.getMethodDescriptor().getType().serverSendsOneMessage();
+        return start(
+                () -> connection != null && paced
+                        ? pace(connection, call, headers, next)
+                        : next.startCall(call, headers),
+                release);
+    }
+
+    private WorkClass classify(MethodDescriptor<?, ?> method, Metadata headers, boolean fromAdapter) {
+        WorkClass work = classes.computeIfAbsent(method.getFullMethodName(), WorkClass::ofMethod);
+        if (work == WorkClass.ADMINISTRATION && headers.containsKey(PROBE)) {
+            return WorkClass.SUBSCRIPTION;
+        }
+        // An adapter's heartbeat may need reads and writes too.
+        String route = fromAdapter && work == WorkClass.CHANGE ? headers.get(GrpcPort.ROUTE) : null;
+        return route == null ? work : WorkClass.ofRoute(route);
+    }
+
+    /** Takes the room for a call, and returns the action that releases it. */
+    private Runnable acquire(@Nullable Channel connection, WorkClass work) {
+        AtomicInteger share = ReserveShare.of(connection, work);
+        boolean reserved = share.get() < ReserveShare.CALLS;
+        calls.begin(work, reserved);
+        try {
+            sockets.begin(connection, work);
+        } catch (StoreException e) {
+            calls.end(work, reserved);
+            throw e;
+        }
+        share.incrementAndGet();
+        return () -> {
+            share.decrementAndGet();
+            sockets.end(connection);
+            calls.end(work, reserved);
+        };
+    }
+
+    private <Q, A> ServerCall.Listener<Q> pace(
+            Channel connection, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Pacer pacer = pacers.computeIfAbsent(
+                connection.eventLoop(), loop -> new Pacer(loop, SUBSCRIPTIONS_PER_TURN, () -> false));
+        if (pacer.tryStart()) {
+            return next.startCall(call, headers);
+        }
+        WaitingCall<Q> waiting = new WaitingCall<>(pacer, connection);
+        waiting.enqueue(call, () -> next.startCall(call, headers));
+        return waiting;
+    }
+
+    /** Starts a call, and runs an action when it has ended. gRPC invokes exactly one of the two callbacks. */
+    private static <Q> ServerCall.Listener<Q> start(Supplier<ServerCall.Listener<Q>> handler, Runnable ended) {
+        try {
+            return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(handler.get()) {
+                @Override
+                public void onCancel() {
+                    ended.run();
+                    super.onCancel();
+                }
+
+                @Override
+                public void onComplete() {
+                    ended.run();
+                    super.onComplete();
+                }
+            };
+        } catch (RuntimeException | Error e) {
+            ended.run();
+            throw e;
+        }
+    }
+
+    /** The listener of a call that waits for its turn. Used only on the event loop. */
+    private static final class WaitingCall<Q> extends ForwardingServerCallListener<Q> {
+        private final BufferedCallListener<Q> events = new BufferedCallListener<>();
+        private final Pacer pacer;
+        private final Channel connection;
+        private @Nullable Runnable task;
+
+        WaitingCall(Pacer pacer, Channel connection) {
+            this.pacer = pacer;
+            this.connection = connection;
+        }
+
+        void enqueue(ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> handler) {
+            task = Context.current().wrap(() -> {
+                task = null;
+                try {
+                    events.serve(handler.get());
+                } catch (RuntimeException e) {
+                    StatusRuntimeException error = GrpcErrors.toGrpc(e);
+                    call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+                }
+            });
+            pacer.enqueue(connection, task);
+        }
+
+        @Override
+        protected ServerCall.Listener<Q> delegate() {
+            return events;
+        }
+
+        @Override
+        public void onCancel() {
+            if (task != null) {
+                pacer.cancel(connection, task);
+            }
+            super.onCancel();
+        }
+    }
+}

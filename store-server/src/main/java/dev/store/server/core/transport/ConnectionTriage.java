@@ -1,0 +1,233 @@
+package dev.store.server.core.transport;
+
+import dev.store.server.core.admission.Lane;
+import dev.store.server.core.admission.LoadMonitor;
+import dev.store.server.core.admission.Pacer;
+import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.concurrent.AcceptLoop;
+import dev.store.server.core.concurrent.NodeThreads;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.nio.NioIoOps;
+import io.netty.channel.nio.NioSelectableChannelIoHandle;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.Promise;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Decides when and where the client port serves a new connection. A thread that does nothing else accepts the connection and reads its
+ * first bytes, so the kernel's accept queue stays short. A member's connection is served at once. A client's connection waits until its event loop
+ * and the TLS threads have time for it, and costs almost nothing if its client gives up meanwhile.
+ */
+public final class ConnectionTriage {
+    /** Holds a member's TLS ClientHello. */
+    private static final int FIRST_BYTES = 4096;
+
+    private static final int CONNECTIONS_PER_TURN = 32;
+
+    /** Bounds the connections that announce a member, and also the silent ones for which {@link Sockets} has no room. */
+    private static final int MAX_UNCOUNTED = 200;
+
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration UNCOUNTED_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LONG_WAIT = Duration.ofMillis(250);
+
+    private final NodeThreads threads;
+    private final Sockets sockets;
+    private final LoadMonitor load;
+    private final BooleanSupplier handshakesWait;
+    private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
+    private final Semaphore members = new Semaphore(MAX_UNCOUNTED);
+
+    /** The connections that no event loop serves yet. The thread that removes one must serve it or close it. */
+    private final Set<NewConnection> pending = ConcurrentHashMap.newKeySet();
+
+    // Used only by the accepting thread.
+    private final ByteBuffer buffer = ByteBuffer.allocate(FIRST_BYTES);
+    private int uncountedSilent;
+
+    /** @param handshakesWait whether the TLS threads have a backlog */
+    public ConnectionTriage(NodeThreads threads, Sockets sockets, LoadMonitor load, BooleanSupplier handshakesWait) {
+        this.threads = threads;
+        this.sockets = sockets;
+        this.load = load;
+        this.handshakesWait = handshakesWait;
+    }
+
+    /** Creates a listening channel for an {@link AcceptLoop}. It passes each connection to {@code prepare} at once, and to {@code serving} when it is admitted. */
+    ServerChannel listener(Consumer<Channel> prepare, Consumer<Channel> serving) {
+        return new NioServerSocketChannel() {
+            @Override
+            protected int doReadMessages(List<Object> accepted) throws IOException {
+                SocketChannel socket = javaChannel().accept();
+                if (socket == null) {
+                    return 0;
+                }
+                Channel connection = new NewConnection(this, socket, serving);
+                prepare.accept(connection);
+                accepted.add(connection);
+                return 1;
+            }
+
+            @Override
+            protected void doClose() throws Exception {
+                super.doClose();
+                pending.forEach(NewConnection::drop);
+            }
+        };
+    }
+
+    /** An accepted connection. It passes from the accepting thread to its event loop. */
+    private final class NewConnection extends NioSocketChannel implements AcceptLoop.Arrival {
+        private final Consumer<Channel> serving;
+        private boolean counted;
+
+        NewConnection(Channel listener, SocketChannel socket, Consumer<Channel> serving) {
+            super(listener, socket);
+            this.serving = serving;
+        }
+
+        @Override
+        public void arrived(IoEventLoop acceptor) {
+            counted = sockets.tryOpen();
+            pending.add(this);
+            if (!counted) {
+                load.noteBacklog();
+            }
+            if (trySort()) {
+                return;
+            }
+            if (counted || uncountedSilent < MAX_UNCOUNTED) {
+                awaitBytes(acceptor);
+            } else {
+                drop();
+            }
+        }
+
+        private void awaitBytes(IoEventLoop acceptor) {
+            Promise<Boolean> over = acceptor.newPromise();
+            IoRegistration registration = acceptor.register(new NioSelectableChannelIoHandle<>(javaChannel()) {
+                        @Override
+                        protected void handle(SocketChannel socket, SelectionKey key) {
+                            over.trySuccess(true);
+                        }
+                    })
+                    .getNow();
+            registration.submit(NioIoOps.READ);
+            var timeout = acceptor.schedule(
+                    () -> over.trySuccess(true),
+                    (counted ? SILENCE_TIMEOUT : UNCOUNTED_TIMEOUT).toMillis(),
+                    TimeUnit.MILLISECONDS);
+            uncountedSilent += counted ? 0 : 1;
+            over.addListener(done -> {
+                uncountedSilent -= counted ? 0 : 1;
+                timeout.cancel(false);
+                registration.cancel();
+                if (!trySort()) {
+                    drop();
+                }
+            });
+        }
+
+        /** Passes the connection on, or closes it. Returns false if its client has sent nothing yet. */
+        private boolean trySort() {
+            int count = receive(buffer.clear());
+            if (count == 0) {
+                return false;
+            }
+            byte[] first = Arrays.copyOf(buffer.array(), buffer.position());
+            Lane lane = Lane.of(first);
+            if (lane != Lane.CLIENT && members.tryAcquire()) {
+                lane.mark(this);
+                EventLoop loop = (lane == Lane.CONTROL ? threads.memberLoop() : threads.eventLoops()).next();
+                loop.execute(() -> serve(loop, first));
+            } else if (count > 0 && counted) {
+                EventLoop loop = threads.eventLoops().next();
+                long sinceNanos = System.nanoTime();
+                loop.execute(
+                        () -> pacers.computeIfAbsent(loop, key -> new Pacer(loop, CONNECTIONS_PER_TURN, handshakesWait))
+                                .enqueue(this, () -> admit(loop, first, sinceNanos)));
+            } else {
+                drop();
+            }
+            return true;
+        }
+
+        private void admit(EventLoop loop, byte[] first, long sinceNanos) {
+            if (System.nanoTime() - sinceNanos < LONG_WAIT.toNanos()) {
+                serve(loop, first);
+                return;
+            }
+            load.noteBacklog();
+            ByteBuffer all = ByteBuffer.allocate(first.length + FIRST_BYTES).put(first);
+            // A TLS client that gives up may send an alert first. Only in plain text can a complete request precede the
+            // end of input.
+            int count = receive(all);
+            if ((count > 0 ? receive(all) : count) < 0 && Lane.isTls(first)) {
+                drop();
+            } else {
+                serve(loop, Arrays.copyOf(all.array(), all.position()));
+            }
+        }
+
+        /** Reads without blocking; negative at the end of input. */
+        private int receive(ByteBuffer into) {
+            try {
+                return javaChannel().read(into);
+            } catch (IOException e) {
+                return -1;
+            }
+        }
+
+        private void serve(EventLoop loop, byte[] first) {
+            if (!pending.remove(this)) {
+                return;
+            }
+            serving.accept(this);
+            loop.register(this).addListener(registered -> {
+                if (Lane.of(this) == Lane.CLIENT) {
+                    sockets.track(this);
+                } else {
+                    uncount();
+                    closeFuture().addListener(closed -> members.release());
+                }
+                // On its own loop, the registration is complete before anything else is read.
+                if (registered.isSuccess()) {
+                    pipeline()
+                            .fireChannelRead(alloc().buffer(first.length).writeBytes(first))
+                            .fireChannelReadComplete();
+                }
+            });
+        }
+
+        private void drop() {
+            if (pending.remove(this)) {
+                uncount();
+                unsafe().closeForcibly();
+            }
+        }
+
+        private void uncount() {
+            if (counted) {
+                sockets.abandon();
+            }
+        }
+    }
+}
