@@ -17,6 +17,12 @@
     <disallow pkg="org.apache.ratis"/>
     <disallow pkg="org.rocksdb"/>
     <disallow pkg="dev.store"/>
+    <!-- This test of the client's internals needs real members, so it is in store-server. -->
+    <subpackage name="client">
+      <file name="RebalancerTest">
+        <allow pkg="dev.store.server.testing"/>
+      </file>
+    </subpackage>
   </subpackage>
 
   <subpackage name="raft" strategyOnMismatch="allowed">

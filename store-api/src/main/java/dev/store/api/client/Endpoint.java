@@ -22,6 +22,7 @@ final class Endpoint {
     private long openedNanos;
     private volatile int failures;
     private volatile long avoidUntilNanos;
+    private volatile boolean failedSinceChosen;
     private volatile boolean closed;
 
     Endpoint(String address, ChannelFactory channelFactory) {
@@ -103,6 +104,15 @@ final class Endpoint {
         return avoidUntilNanos;
     }
 
+    /** Whether the member's turn is over. Unlike the time for which it is avoided, this outlasts a caller's backoff. */
+    boolean failedSinceChosen() {
+        return failures > 0 && failedSinceChosen;
+    }
+
+    void chosen() {
+        failedSinceChosen = false;
+    }
+
     void succeeded() {
         channelFactory.coldStart().end();
         if (failures != 0) {
@@ -148,6 +158,7 @@ final class Endpoint {
     }
 
     private void penalize() {
+        failedSinceChosen = true;
         long now = System.nanoTime();
         if (avoided(now)) {
             return; // Calls that failed together count once.

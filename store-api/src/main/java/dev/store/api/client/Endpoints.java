@@ -81,6 +81,7 @@ final class Endpoints {
     /** Makes an endpoint the one that the client stays with. */
     synchronized void prefer(Endpoint endpoint) {
         if (all.contains(endpoint)) {
+            endpoint.chosen();
             preferred = endpoint;
         }
     }
@@ -94,12 +95,12 @@ final class Endpoints {
     Endpoint pickOther(Collection<Endpoint> tried) {
         long now = System.nanoTime();
         Endpoint present = preferred;
-        if (!present.avoided(now) && !tried.contains(present)) {
+        if (!present.failedSinceChosen() && !present.avoided(now) && !tried.contains(present)) {
             return present;
         }
         rebalanceLater();
         List<Endpoint> list = ranked();
-        int start = Math.max(0, list.indexOf(present));
+        int start = list.indexOf(present) + 1;
         @Nullable Endpoint soonest = null;
         for (int i = 0; i < list.size(); i++) {
             Endpoint candidate = list.get((start + i) % list.size());

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** Tests how many clients spread over the members. No connections are made. */
@@ -88,5 +89,18 @@ class EndpointsTest {
         assertThat(router.writesOften(start)).isTrue();
         assertThat(router.writesOften(System.nanoTime() + WriteRouter.WINDOW_NANOS))
                 .isFalse();
+    }
+
+    @Test
+    void aRetryGoesToTheNextMemberEvenIfItsBackoffOutlastsThePenalty() {
+        Endpoints endpoints = endpoints(true);
+        Endpoint dead = endpoints.pick(null);
+        dead.failed(ErrorCode.CONNECTION_LOST, dead.channel());
+        while (dead.avoided(System.nanoTime())) {
+            LockSupport.parkNanos(dead.avoidUntilNanos() - System.nanoTime());
+        }
+
+        assertThat(endpoints.pick(null)).isNotSameAs(dead).isSameAs(endpoints.pick(null));
+        endpoints.close();
     }
 }
