@@ -50,8 +50,7 @@ final class KnownLeader {
         }
         FollowerInfoProto contact = raft.getInfo().getRoleInfoProto().getFollowerInfo();
         if (!contact.getLeaderInfo().hasId()) {
-            // The leader is not in the configuration: it has removed itself, or this node is joining and knows no
-            // voters yet.
+            // The leader is not in the configuration: it has removed itself, or this node is still joining.
             return OwnMembership.isAdmitted(raft);
         }
         return contact.getOutstandingOp() == 0
