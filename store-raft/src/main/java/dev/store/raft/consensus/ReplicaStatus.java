@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -52,6 +54,9 @@ final class ReplicaStatus {
     private final long startedAt = System.nanoTime();
     private final Readiness readiness = new Readiness();
     private final StoreStateMachine machine;
+    /** The ids by name. Each takes a SHA-256 hash, and many periodic jobs ask for the members. */
+    private final Map<String, Long> memberIds = new ConcurrentHashMap<>();
+
     private volatile boolean keepsUp;
     private volatile long logBytes;
 
@@ -232,8 +237,8 @@ final class ReplicaStatus {
         for (RaftPeer peer : peers) {
             String name = RaftIds.name(peer.getId());
             Endpoints place = raft.endpoints().of(peer);
-            members.add(
-                    new ReplicaInfo.MemberAddress(MemberIds.member(name), name, place.client(), place.raft(), learner));
+            members.add(new ReplicaInfo.MemberAddress(
+                    memberIds.computeIfAbsent(name, MemberIds::member), name, place.client(), place.raft(), learner));
         }
     }
 }
