@@ -23,6 +23,7 @@ import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.memory.MemoryUse;
+import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.metrics.AutoscalingRoute;
 import dev.store.server.core.metrics.MetricsEndpoint;
 import dev.store.server.core.metrics.MetricsSource;
@@ -86,6 +87,8 @@ public final class StoreServer implements AutoCloseable {
     private final LazyHttpServer lazyHttp;
     private final NodeHttp http;
     private final NodeTracing tracing;
+    private final ServerContext context;
+    private final OpenCalls calls;
 
     private StoreServer(
             ServerSettings settings,
@@ -119,7 +122,8 @@ public final class StoreServer implements AutoCloseable {
         }
         grpc.addInternal(new PeerCallbackService(members.guard()))
                 .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
-        ServerContext context = context(authorizer, statusReporter(grpc));
+        calls = grpc.calls();
+        context = context(authorizer, statusReporter(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
         routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets()).add(new AutoscalingRoute());
         tracing = new NodeTracing(settings);
@@ -264,7 +268,7 @@ public final class StoreServer implements AutoCloseable {
     public WarmUp warmUp() {
         Endpoint listen = settings.client().listen();
         String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
-        return new WarmUp(replica, () -> members.dial(own));
+        return new WarmUp(context, own, calls);
     }
 
     /** The node's replica. */

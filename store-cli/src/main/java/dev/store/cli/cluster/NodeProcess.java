@@ -70,7 +70,7 @@ final class NodeProcess {
     static boolean isInherited(String variable) {
         return !variable.startsWith("STORE_")
                 || variable.startsWith("STORE_ADAPTER")
-                || List.of("STORE_SERVER_JVM_OPTS", "STORE_TRAINING", "STORE_JIT")
+                || List.of("STORE_SERVER_JVM_OPTS", "STORE_TRAINING", "STORE_JIT", "STORE_NODE_WARM_UP")
                         .contains(variable);
     }
 

@@ -36,7 +36,7 @@ public record NodeSettings(String name, Path data, Duration shutdownTimeout, boo
             "warm-up",
             SettingType.SWITCH,
             "true",
-            "Once the node is ready, send a few dozen health checks and empty log entries, so that the first writes are fast.");
+            "Once the node is ready, run requests on scratch data and write empty log entries, so that the first real requests are fast.");
 
     /** The released form without {@code warmUp}, which gets its default. */
     public NodeSettings(String name, Path data, Duration shutdownTimeout) {

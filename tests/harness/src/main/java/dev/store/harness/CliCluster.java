@@ -112,7 +112,11 @@ public final class CliCluster implements AutoCloseable {
     /** Leaves the user's own contexts file alone. The default timeout of 5 s would assume an idle machine. */
     private static String run(Path home, Path directory, List<String> arguments, String... variables) {
         List<String> command = new ArrayList<>(List.of(
-                "env", "STORE_LOCAL_DIR=" + directory, "STORE_CONFIG=" + contexts(directory), "STORE_TIMEOUT=60s"));
+                "env",
+                "STORE_LOCAL_DIR=" + directory,
+                "STORE_CONFIG=" + contexts(directory),
+                "STORE_TIMEOUT=60s",
+                "STORE_NODE_WARM_UP=false"));
         command.addAll(List.of(variables));
         command.add(new Distribution(home).command().toString());
         command.addAll(arguments);

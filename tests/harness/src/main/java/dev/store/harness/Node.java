@@ -50,6 +50,8 @@ public final class Node implements AutoCloseable {
         // Turn off the HTTP and DNS ports, whose defaults could collide with another node's ports.
         this.settings.putIfAbsent("http.listen", "");
         this.settings.putIfAbsent("dns.listen", "");
+        // A test's node is too short-lived to repay the CPU time.
+        this.settings.putIfAbsent("node.warm-up", "false");
         this.settings.put("node.name", name);
         // Use a subdirectory: the root of a simulated disk contains lost+found, and a new node needs an empty
         // directory.

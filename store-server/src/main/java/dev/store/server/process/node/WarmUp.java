@@ -1,69 +1,121 @@
 package dev.store.server.process.node;
 
+import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.raft.v1.CheckpointLeases;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
+import dev.store.server.core.memory.OpenCalls;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.peer.v1.MemberGrpc;
+import dev.store.server.core.peer.v1.StandingRequest;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.settings.Adapter;
 import io.grpc.ManagedChannel;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the request path a few dozen times after a start, so that the JVM compiles it before a client needs it. At a few writes a minute,
- * that code would otherwise stay interpreted for hours.
+ * Runs the request path a few hundred times after a start, so that the JVM compiles it before a client needs it. At a few writes a
+ * minute, that code would otherwise stay interpreted for hours.
  *
- * <p>A round is a health check on this node's own client port, and a log entry that changes no key and no revision. The warm-up starts
- * when the node is ready, and stops early at the first failure, or as soon as clients keep the node busy themselves.
+ * <p>Each part of the path runs where it changes nothing. Clients' requests go to a {@link ScratchNode}. The real log gets transactions
+ * without operations, and the real client port gets a call between members, on new connections. The warm-up starts when the node is
+ * ready, and ends as soon as clients keep the node busy themselves.
  */
 public final class WarmUp implements Runnable {
-    /**
-     * The number of warm-up rounds. With the launcher's JVM options, the request path is compiled after at most 64
-     * calls.
-     */
-    static final int ROUNDS = 70;
+    /** With the launcher's JVM options, most libraries are compiled after 600 calls. A round makes several. */
+    static final int ROUNDS = 300;
 
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Store's own code is compiled after about 20 calls, so only some rounds open a connection and start an application. */
+    private static final int ROUNDS_PER_APPLICATION = 6;
+
+    /** The node is busy if its open calls hold this much memory, as those of a few dozen applications do. */
+    private static final long BUSY_BYTES = 500_000;
+
+    /** It is also busy if clients have written this many revisions since the warm-up began. */
+    static final int BUSY_REVISIONS = 100;
+
+    private static final int MAX_FAILURES = 10;
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long POLL_MS = 100;
 
-    /** An empty checkpoint is a no-op in every released version. */
-    private static final Command NO_OP = Caller.job("warm-up")
-            .command()
-            .setCheckpointLeases(CheckpointLeases.getDefaultInstance())
+    /** The wait before each attempt. After a restart, it lets the returning clients show that the node is busy. */
+    private static final long PAUSE_MS = 1_000;
+
+    /** It only reads a record, in every released version. */
+    private static final Command NO_OP = RecordCommand.by(Caller.job("warm-up"))
+            .whenMissing(RecordKey.of(RecordKind.ORIGIN))
             .build();
 
+    private final ServerContext node;
     private final Replica replica;
-    private final Supplier<ManagedChannel> ownPort;
+    private final String ownPort;
+    private final OpenCalls openCalls;
 
-    public WarmUp(Replica replica, Supplier<ManagedChannel> ownPort) {
-        this.replica = replica;
+    // Used only by the thread that runs the warm-up.
+    private long firstRevision;
+    private int round;
+
+    public WarmUp(ServerContext node, String ownPort, OpenCalls openCalls) {
+        this.node = node;
+        this.replica = node.replica();
         this.ownPort = ownPort;
+        this.openCalls = openCalls;
     }
 
     @Override
     public void run() {
         try {
             if (awaitReady()) {
-                ManagedChannel channel = ownPort.get();
-                try {
-                    LOG.debug("warm-up done: rounds={}", runRounds(channel));
-                } finally {
-                    channel.shutdownNow();
-                }
+                LOG.debug("warm-up done: rounds={}", run(ROUNDS));
             }
-        } catch (ExecutionException | TimeoutException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.debug("warm-up stopped: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Runs at least this many rounds, unless the node is busy or calls keep failing. Returns the number that succeeded. */
+    int run(int rounds) throws IOException, InterruptedException {
+        firstRevision = replica.info().revision();
+        Thread.sleep(PAUSE_MS);
+        if (isBusy()) {
+            return 0;
+        }
+        try (ScratchNode scratch = new ScratchNode(node)) {
+            WarmUpRequests requests = new WarmUpRequests(
+                    scratch.channel(), node.settings().adapters().isEnabled(Adapter.ETCD));
+            int failures = 0;
+            while (round < rounds && failures < MAX_FAILURES && !isBusy()) {
+                try {
+                    runOnNewConnection(requests, round + failures);
+                } catch (ExecutionException | TimeoutException | StatusException | StatusRuntimeException e) {
+                    LOG.debug("a warm-up round failed: {}", e.toString());
+                    failures++;
+                    Thread.sleep(PAUSE_MS);
+                }
+            }
+        }
+        return round;
+    }
+
+    private boolean isBusy() {
+        return openCalls.memory().heldBytes() >= BUSY_BYTES
+                || replica.info().revision() - firstRevision >= BUSY_REVISIONS;
     }
 
     private boolean awaitReady() throws InterruptedException {
@@ -77,18 +129,28 @@ public final class WarmUp implements Runnable {
         return true;
     }
 
-    private int runRounds(ManagedChannel channel) throws ExecutionException, InterruptedException, TimeoutException {
-        long firstRevision = replica.info().revision();
-        long revision = firstRevision;
-        int rounds = 0;
-        for (; rounds < ROUNDS && revision - firstRevision < 10L * ROUNDS; rounds++) {
-            var unused = HealthGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(CALL_TIMEOUT)
-                    .check(HealthCheckRequest.getDefaultInstance());
-            revision = replica.propose(NO_OP)
-                    .get(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .getRevision();
+    private void runOnNewConnection(WarmUpRequests requests, int application)
+            throws ExecutionException, InterruptedException, TimeoutException, StatusException {
+        ManagedChannel connection = node.members().dial(ownPort);
+        try {
+            requests.startApplication(application);
+            await(replica.fresh(ReadOptions.getDefaultInstance(), CALL_TIMEOUT));
+            for (int i = 0; i < ROUNDS_PER_APPLICATION; i++) {
+                var unused = MemberGrpc.newBlockingStub(connection)
+                        .withCallCredentials(node.members().guard())
+                        .withDeadlineAfter(CALL_TIMEOUT)
+                        .standing(StandingRequest.getDefaultInstance());
+                requests.useKey(round);
+                await(replica.propose(NO_OP));
+                round++;
+            }
+        } finally {
+            connection.shutdownNow();
         }
-        return rounds;
+    }
+
+    private static void await(CompletableFuture<?> call)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        call.get(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory {@link OrderedStore} for simulations. {@link #crash} loses what was not {@linkplain #flush flushed},
+ * An in-memory {@link OrderedStore} for simulations and for the warm-up. {@link #crash} loses what was not {@linkplain #flush flushed},
  * like RocksDB without a write-ahead log.
  */
 public final class MemoryStore implements OrderedStore {
