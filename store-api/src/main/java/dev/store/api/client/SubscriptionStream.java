@@ -35,7 +35,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
 
     private final Endpoint endpoint;
     private final ManagedChannel channel;
-    private final Timer timer;
+    private final ClientContext client;
 
     @GuardedBy("this")
     private final Map<Long, SharedSubscription<?, ?>> subscriptions = new LinkedHashMap<>();
@@ -63,11 +63,11 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
 
     private volatile @Nullable OpenStream<SubscribeRequest, SubscribeResponse> call;
 
-    SubscriptionStream(Endpoint endpoint, ManagedChannel channel, @Nullable String token, Timer timer) {
+    SubscriptionStream(Endpoint endpoint, ManagedChannel channel, @Nullable String token, ClientContext client) {
         this.endpoint = endpoint;
         this.channel = channel;
         this.token = token;
-        this.timer = timer;
+        this.client = client;
     }
 
     /** Whether a new subscription belongs here. A rotated token may have other permissions, and needs a new stream. */
@@ -115,7 +115,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
                 return;
             }
         }
-        timer.after(LINGER_NANOS, this::flush);
+        client.timer().after(LINGER_NANOS, this::flush);
     }
 
     private void flush() {
@@ -172,6 +172,8 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
             if (subscription != null && update.hasError()) {
                 StoreException error = exception(update.getError());
                 endpoint.failed(error.code(), channel);
+                // Leave a full or lagging member now. Its other responses end the penalty before the retry.
+                client.endpoints().pick(null);
                 closeIfUnused();
                 subscription.ended(error);
             } else if (subscription != null) {

@@ -37,7 +37,7 @@ final class SubscriptionStreams {
 
     private synchronized SubscriptionStream stream(Endpoint endpoint, ManagedChannel channel, @Nullable String token) {
         if (newest == null || !newest.accepts(channel, token)) {
-            newest = new SubscriptionStream(endpoint, channel, token, client.timer());
+            newest = new SubscriptionStream(endpoint, channel, token, client);
         }
         return newest;
     }

@@ -173,11 +173,14 @@ final class ResumableServiceWatch implements ServiceWatch {
                 .setNamespace(calls.namespace())
                 // Never go back behind a revision that this client has seen.
                 .setAtLeastRevision(Math.max(calls.seen(), fromCache ? 0 : revision));
+        int nameBytes = 0;
         for (ReceivedService service : services.values()) {
             if (resumes
+                    && nameBytes < Limits.REQUEST_BYTES / 2
                     && service.checksum != 0
                     && service.summary != null
                     && resuming.getKnownCount() < Limits.SERVICE_WATCH_KNOWN) {
+                nameBytes += service.summary.getService().length();
                 resuming.addKnown(KnownService.newBuilder()
                         .setService(service.summary.getService())
                         .setRevision(service.summary.getLastChangeRevision())

@@ -57,7 +57,9 @@ final class ResumePoints {
             return watch.toBuilder().setStartRevision(revision + 1).build();
         }
         if (request instanceof WatchServicesRequest watch) {
+            // The client has moved on from the state that its first request named.
             return watch.toBuilder()
+                    .clearKnown()
                     .setAtLeastRevision(Math.max(revision, watch.getAtLeastRevision()))
                     .build();
         }

@@ -47,7 +47,9 @@ public abstract class Subscription {
     protected final void await(CompletableFuture<?> future, Runnable then) {
         wait = new Wait(future, then);
         if (!future.isDone()) {
-            var unused = future.whenComplete((done, failure) -> subscriber.wake());
+            // The future must not keep a closed subscription alive.
+            Subscriber stream = subscriber;
+            var unused = future.whenComplete((done, failure) -> stream.wake());
         }
     }
 

@@ -57,6 +57,9 @@ final class ServiceWatch extends Subscription {
      */
     private Iterator<String> listed = Collections.emptyIterator();
 
+    /** The revision that all services had reached when their names were listed. */
+    private long listedAt;
+
     private boolean completed;
 
     /**
@@ -153,6 +156,7 @@ final class ServiceWatch extends Subscription {
             long reached = watches.reached();
             if (allChanged) {
                 allChanged = false;
+                listedAt = reached;
                 listed = allNames().iterator();
             }
             String service = nextName();
@@ -161,15 +165,15 @@ final class ServiceWatch extends Subscription {
             } else if (completed) {
                 return null;
             } else {
-                return endOfSnapshot(reached);
+                return endOfSnapshot();
             }
         }
         return messages.next();
     }
 
-    private ByteString endOfSnapshot(long reached) {
+    private ByteString endOfSnapshot() {
         completed = true;
-        long revision = reached;
+        long revision = listedAt;
         for (ServiceVersion version : sent.values()) {
             revision = Math.max(revision, version.revision());
         }

@@ -21,7 +21,9 @@ import dev.store.server.core.subscription.Subscription;
 import dev.store.server.core.subscription.Topic;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -61,8 +63,12 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
     private final Map<Long, Slot> slots = new HashMap<>();
     /** The commands of the current request that have not been executed. */
     private Queue<SubscriptionCommand> commands = new ArrayDeque<>(0);
-    /** Set after the first denial of the current request. Once this member has caught up, denials are final. */
+    /** The denied commands of the current request, and later ones for the same ids. They are repeated after the others. */
+    private final Map<Long, List<SubscriptionCommand>> deferred = new HashMap<>();
+    /** Set while the deferred commands are repeated. Once this member has caught up, denials are final. */
     private @Nullable CompletableFuture<?> caughtUp;
+    /** Completes when all subscriptions that have asked for a turn to load are done. */
+    private CompletableFuture<?> loadsSent = CompletableFuture.completedFuture(null);
     /** The response that is being assembled; null between turns. */
     private @Nullable UpdateFrame frame;
 
@@ -100,6 +106,13 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
         public void fail(Throwable cause) {
             failure = cause;
             wake();
+        }
+
+        @Override
+        public CompletableFuture<?> turnToLoad(CompletableFuture<?> sent) {
+            CompletableFuture<?> earlier = loadsSent;
+            loadsSent = CompletableFuture.allOf(earlier, sent);
+            return earlier;
         }
 
         void close() {
@@ -149,17 +162,32 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
             }
             requireAtMostLimit("commands", request.getCommandsCount());
             commands = new ArrayDeque<>(request.getCommandsList());
-        } else if ((caughtUp == null || caughtUp.isDone()) && execute(commands.element())) {
-            commands.remove();
+        } else if (caughtUp == null || caughtUp.isDone()) {
+            SubscriptionCommand command = commands.remove();
+            if (deferred.containsKey(command.getId()) || !execute(command)) {
+                deferred.computeIfAbsent(command.getId(), id -> new ArrayList<>())
+                        .add(command);
+            }
         } else {
             return false;
         }
         if (commands.isEmpty()) {
+            finishRequest();
+        }
+        return true;
+    }
+
+    private void finishRequest() {
+        if (deferred.isEmpty()) {
             commands = new ArrayDeque<>(0);
             caughtUp = null;
             call().request(1);
+        } else {
+            deferred.values().forEach(commands::addAll);
+            deferred.clear();
+            caughtUp = shared.authorizer().catchUp();
+            var unused = caughtUp.whenComplete((done, failure) -> wake());
         }
-        return true;
     }
 
     /** Returns false if the command must be repeated after this member has caught up. */
@@ -230,8 +258,6 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
         boolean enforced = authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE;
         if (enforced) {
             if (caughtUp == null) {
-                caughtUp = authorizer.catchUp();
-                var unused = caughtUp.whenComplete((done, failure) -> wake());
                 return false;
             }
             // If catching up failed, the denial may be wrong, and that failure sends the client to another member.
@@ -314,7 +340,8 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
             flush();
         }
         if (frame == null) {
-            frame = new UpdateFrame(slot.namespace);
+            frame = new UpdateFrame(
+                    slot.namespace, shared.authorizer().table().mode() == AccessMode.ACCESS_MODE_OBSERVE);
         }
         frame.add(slot.id, field, message);
         if (frame.size() >= FRAME_BYTES) {

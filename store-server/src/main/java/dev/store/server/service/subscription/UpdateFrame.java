@@ -23,10 +23,16 @@ final class UpdateFrame implements EncodedResponse {
     private static final int MAX_PREFIX_BYTES = 3 + 2 * 5 + 10;
 
     private final String namespace;
+    private final boolean observed;
     private final List<ByteString> parts = new ArrayList<>();
     private int size;
 
-    UpdateFrame(String namespace) {
+    /**
+     * @param observed whether denials are only reported. Each subscription has reported its own, so the frame is not
+     *     checked. If the mode changes to {@code enforce} meanwhile, the authorizer closes the stream instead of sending it.
+     */
+    UpdateFrame(String namespace, boolean observed) {
+        this.observed = observed;
         this.namespace = namespace;
     }
 
@@ -61,7 +67,7 @@ final class UpdateFrame implements EncodedResponse {
 
     @Override
     public ByteString data() {
-        return ByteString.copyFrom(parts);
+        return observed ? ByteString.EMPTY : ByteString.copyFrom(parts);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigType;
@@ -240,6 +241,28 @@ class MultiplexedStreamTest {
             Files.writeString(file, TestAccessControl.secret("root"));
 
             assertThat(loaded.take()).isEqualTo("added");
+        }
+    }
+
+    @Test
+    void subscriptionsThatResumeTogetherEachGetTheMissedVersionsInOrder() throws Exception {
+        IntStream.rangeClosed(1, 4).forEach(version -> publish("missed", "entry", "version: " + version));
+        ConfigSubscription.Builder resume = ConfigSubscription.newBuilder()
+                .addGroups("missed")
+                .addKnown(ConfigKnown.newBuilder()
+                        .setKey(ConfigKey.newBuilder().setGroup("missed").setName("entry"))
+                        .setVersion(1));
+        try (SubscribeCall call = new SubscribeCall(access.as("root"))) {
+            call.send(IntStream.range(0, 20)
+                    .mapToObj(id -> command(id).setConfig(resume))
+                    .toArray(SubscriptionCommand.Builder[]::new));
+            call.send(command(0).setCancel(true), command(1).setCancel(true));
+
+            for (int id = 2; id < 20; id++) {
+                assertThat(call.of(id).take().getConfig().getChangesList())
+                        .extracting(change -> change.getEntry().getVersion())
+                        .containsExactly(2L, 3L, 4L);
+            }
         }
     }
 }

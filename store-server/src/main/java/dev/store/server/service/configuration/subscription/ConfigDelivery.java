@@ -34,6 +34,9 @@ public final class ConfigDelivery extends Subscription {
     /** Null until the view is recent enough. */
     private @Nullable ConfigSubscriberState subscriber;
 
+    /** Set from the request for old versions until they have been sent. */
+    private @Nullable CompletableFuture<Void> historySent;
+
     private boolean snapshotEndSent;
     private long reached;
     private DeliveryPlan.Trigger occasion = DeliveryPlan.Trigger.BEGIN;
@@ -52,10 +55,10 @@ public final class ConfigDelivery extends Subscription {
         this.acceptsGzip = request.getAcceptGzip();
         this.sizeBytes =
                 1_400 + 500 * (request.getEntriesCount() + request.getGroupsCount()) + 3 * request.getSerializedSize();
+        this.releaseQuota = context.quotas().watch(made.namespace());
         CompletableFuture<Long> fresh = request.getSerializable()
                 ? context.reached(request.getAtLeastRevision())
                 : context.fresh(request.getAtLeastRevision());
-        this.releaseQuota = context.quotas().watch(made.namespace());
         await(fresh, () -> {
             if (made.isAheadOf(context.view())) {
                 // Either this member lags behind the previous one, or the known versions are gone. A linearizable read
@@ -90,6 +93,7 @@ public final class ConfigDelivery extends Subscription {
             context.subscriptions().remove(subscriber);
         }
         ready.clear();
+        endTurnToLoad();
     }
 
     @Override
@@ -127,6 +131,8 @@ public final class ConfigDelivery extends Subscription {
                 ChangeEncoder.Encoded change = ready.remove();
                 changes = changes.concat(change.field());
                 bytes += change.plainBytes();
+            } else if (historySent != null) {
+                endTurnToLoad();
             } else if (states.hasNext()) {
                 plan(running, states.next());
             } else if (!snapshotEndSent) {
@@ -192,7 +198,19 @@ public final class ConfigDelivery extends Subscription {
             ready.add(change(running, version.entry(), kind));
             return;
         }
-        CompletableFuture<SubscriberContext.History> history = context.history(state.name(), plan, reached);
+        historySent = new CompletableFuture<>();
+        await(subscriber().turnToLoad(historySent), () -> load(running, state.name(), plan, kind));
+    }
+
+    private void endTurnToLoad() {
+        if (historySent != null) {
+            historySent.complete(null);
+            historySent = null;
+        }
+    }
+
+    private void load(ConfigSubscriberState running, EntryName name, DeliveryPlan plan, ConfigChangeKind kind) {
+        CompletableFuture<SubscriberContext.History> history = context.history(name, plan, reached);
         await(history, () -> {
             SubscriberContext.History found = history.join();
             ConfigChangeKind why = found.gap() ? ConfigChangeKind.CONFIG_CHANGE_KIND_GAP : kind;
