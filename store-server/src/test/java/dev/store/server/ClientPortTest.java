@@ -13,11 +13,13 @@ import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.WatchGrpc;
+import dev.store.api.v1.WatchServicesRequest;
 import dev.store.server.core.peer.v1.FollowingRequest;
 import dev.store.server.core.peer.v1.MemberGrpc;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.CallOptions;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -195,5 +198,21 @@ class ClientPortTest {
                         .setKey(ByteString.copyFromUtf8("a"))
                         .build())
                 .hasHeader();
+    }
+
+    @Test
+    void everySubscriptionOfABurstIsServed() {
+        try (Context.CancellableContext burst = Context.current().withCancellation()) {
+            burst.run(() -> {
+                var watches = IntStream.range(0, 500)
+                        .mapToObj(i -> node.discovery()
+                                .watchServices(WatchServicesRequest.newBuilder()
+                                        .setService("s" + i)
+                                        .build()))
+                        .toList();
+                assertThat(watches.stream().map(watch -> watch.next().getComplete()))
+                        .containsOnly(true);
+            });
+        }
     }
 }

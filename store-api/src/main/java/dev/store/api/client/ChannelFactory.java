@@ -12,6 +12,8 @@ final class ChannelFactory {
     /** The largest message that a member may send. A page or a fragment has at most a few MiB. */
     static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
+    private static final int WINDOW_BYTES = 2 << 20;
+
     private final ChannelCredentials credentials;
     private final long pingSeconds;
     private final ColdStart coldStart;
@@ -69,6 +71,7 @@ final class ChannelFactory {
             // runs callbacks while holding a lock that every new call and message needs. Starting a call while holding
             // a lock that a callback waits for would then deadlock.
             builder.directExecutor();
+            fixWindow(builder);
         }
         if (serverName != null) {
             builder.overrideAuthority(serverName);
@@ -77,5 +80,17 @@ final class ChannelFactory {
             builder.intercept(authInterceptor);
         }
         return builder.build();
+    }
+
+    /**
+     * Turns off the tuning of the flow control window, for which Netty's transport answers almost every message with a ping. The
+     * application chooses the transport, so the builder's class is not known here.
+     */
+    private static void fixWindow(ManagedChannelBuilder<?> builder) {
+        try {
+            builder.getClass().getMethod("flowControlWindow", int.class).invoke(builder, WINDOW_BYTES);
+        } catch (ReflectiveOperationException e) {
+            // Another transport keeps its own flow control.
+        }
     }
 }

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeartbeatSender {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(1));
-    /** The interval at which the stream reconnects, so that it follows the client to a member that has come back. */
-    private static final Backoff REBALANCE_INTERVAL = Backoff.of(Duration.ofMinutes(30), Duration.ofMinutes(30));
-
     private static final long SHORTEST_WAIT_MS = 20;
     private static final long LONGEST_WAIT_MS = 5_000;
     private static final long MIN_TIMEOUT_MS = 500;
@@ -71,10 +68,6 @@ final class HeartbeatSender {
     /** The end of the backoff. Nothing is sent before it. */
     @GuardedBy("lock")
     private long pausedUntilNanos = System.nanoTime();
-
-    /** The time from which the stream is replaced, as soon as nothing is in flight. */
-    @GuardedBy("lock")
-    private long rebalanceAtNanos;
 
     /** The streams that have ended since the last message, for the backoff. */
     @GuardedBy("lock")
@@ -123,9 +116,6 @@ final class HeartbeatSender {
                 if (oldest != null && now - oldest.atNanos > timeoutNanos()) {
                     left = detachStream();
                     retryFrom(now);
-                }
-                if (stream != null && inFlight.isEmpty() && now - rebalanceAtNanos >= 0) {
-                    unused = detachStream();
                 }
                 if (now - pausedUntilNanos >= 0) {
                     sendDue(now);
@@ -197,7 +187,6 @@ final class HeartbeatSender {
                 }
             });
             stream = open;
-            rebalanceAtNanos = now + REBALANCE_INTERVAL.pauseNanos(0);
         }
         inFlight.add(new Sent(List.copyOf(instances), now));
         open.send(request.build());

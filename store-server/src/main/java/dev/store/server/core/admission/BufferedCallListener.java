@@ -16,14 +16,9 @@ public final class BufferedCallListener<Q> extends ServerCall.Listener<Q> {
 
     /** Replays the buffered events to the handler's listener, and forwards all later ones. */
     public synchronized void serve(ServerCall.Listener<Q> by) {
-        // A replayed event can cause further ones, which must not overtake the rest.
-        try {
-            while (!held.isEmpty()) {
-                held.remove(0).accept(by);
-            }
-        } finally {
-            served = by;
-        }
+        served = by;
+        held.forEach(event -> event.accept(by));
+        held.clear();
     }
 
     private void pass(Consumer<ServerCall.Listener<Q>> event) {

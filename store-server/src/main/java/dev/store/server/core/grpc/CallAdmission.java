@@ -1,9 +1,7 @@
 package dev.store.server.core.grpc;
 
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.server.core.admission.BufferedCallListener;
 import dev.store.server.core.admission.Lane;
 import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.admission.Pacer;
@@ -19,12 +17,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -154,9 +150,7 @@ final class CallAdmission implements ServerInterceptor {
         if (pacer.tryStart()) {
             return next.startCall(call, headers);
         }
-        WaitingCall<Q> waiting = new WaitingCall<>(pacer, connection);
-        waiting.enqueue(call, () -> next.startCall(call, headers));
-        return waiting;
+        return new WaitingCall<>(call, pacer, connection).enqueue(next, headers);
     }
 
     /** Starts a call, and runs an action when it has ended. gRPC invokes exactly one of the two callbacks. */
@@ -178,45 +172,6 @@ final class CallAdmission implements ServerInterceptor {
         } catch (RuntimeException | Error e) {
             ended.run();
             throw e;
-        }
-    }
-
-    /** The listener of a call that waits for its turn. Used only on the event loop. */
-    private static final class WaitingCall<Q> extends ForwardingServerCallListener<Q> {
-        private final BufferedCallListener<Q> events = new BufferedCallListener<>();
-        private final Pacer pacer;
-        private final Channel connection;
-        private @Nullable Runnable task;
-
-        WaitingCall(Pacer pacer, Channel connection) {
-            this.pacer = pacer;
-            this.connection = connection;
-        }
-
-        void enqueue(ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> handler) {
-            task = Context.current().wrap(() -> {
-                task = null;
-                try {
-                    events.serve(handler.get());
-                } catch (RuntimeException e) {
-                    StatusRuntimeException error = GrpcErrors.toGrpc(e);
-                    call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
-                }
-            });
-            pacer.enqueue(connection, task);
-        }
-
-        @Override
-        protected ServerCall.Listener<Q> delegate() {
-            return events;
-        }
-
-        @Override
-        public void onCancel() {
-            if (task != null) {
-                pacer.cancel(connection, task);
-            }
-            super.onCancel();
         }
     }
 }

@@ -49,7 +49,7 @@ final class MemberMetrics implements MetricsSource {
                 "Whether this leader holds back the expiry of leases and instances.",
                 replica.expiryPause().cause() != null);
         metrics.counter(
-                "store_expiry_paused_seconds_total",
+                "store_expiry_paused_seconds",
                 "Time for which this member has paused all expiry.",
                 replica.expiryPause().total().toSeconds());
         metrics.gauge("store_revision", "Current revision.", info.revision());

@@ -115,6 +115,8 @@ public final class InstanceReaper {
                 long since = seenNanos.getOrDefault(outage, now);
                 still.put(outage, since);
                 if (afterMs > 0
+                        // The heartbeat that would revive the instance may be waiting.
+                        && replica.expiryPause().cause() == null
                         && now - since >= TimeUnit.MILLISECONDS.toNanos(afterMs + PanicThreshold.holdMs(service))
                         && inFlight.size() < MAX_IN_FLIGHT
                         && !inFlight.contains(outage)

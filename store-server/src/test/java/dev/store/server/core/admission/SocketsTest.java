@@ -1,0 +1,44 @@
+package dev.store.server.core.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import org.junit.jupiter.api.Test;
+
+/** Tests the limits on connections. */
+class SocketsTest {
+    private long nanos;
+    private final Sockets sockets = new Sockets(10, 100_000, () -> nanos);
+
+    private EmbeddedChannel connect() {
+        assertThat(sockets.tryOpen()).isTrue();
+        EmbeddedChannel connection = new EmbeddedChannel();
+        sockets.track(connection);
+        return connection;
+    }
+
+    @Test
+    void aFullMemberAdmitsHeartbeatsAndAdministrationAndClosesOnlyIdleConnections() {
+        for (int i = 0; i < 10; i++) {
+            sockets.begin(connect(), WorkClass.SUBSCRIPTION);
+        }
+        EmbeddedChannel surplus = connect();
+        assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE))
+                .hasMessageContaining("connections in use: 10");
+        sockets.begin(connect(), WorkClass.HEARTBEAT);
+        assertThat(sockets.tryOpen()).isFalse();
+
+        nanos += 1_000_000_000L;
+        sockets.begin(connect(), WorkClass.ADMINISTRATION);
+
+        assertThat(surplus.isOpen()).isFalse();
+        assertThat(sockets.size()).isEqualTo(12);
+    }
+
+    @Test
+    void theFileLimitLowersTheCapacity() {
+        assertThat(new Sockets(13_000, 20_000, () -> 0).capacity()).isEqualTo(13_000);
+        assertThat(new Sockets(13_000, 1_024, () -> 0).capacity()).isBetween(400, 512);
+    }
+}

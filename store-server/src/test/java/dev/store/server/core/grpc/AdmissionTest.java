@@ -1,0 +1,101 @@
+package dev.store.server.core.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.StatusResponse;
+import dev.store.raft.v1.ClientLoad;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.concurrent.NodeThreads;
+import dev.store.server.core.peer.ClusterGuard;
+import dev.store.server.core.peer.GrpcMembers;
+import dev.store.server.core.peer.v1.MemberGrpc;
+import dev.store.server.core.tls.NodeTls;
+import dev.store.server.settings.ClientSettings;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.PeerSettings;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
+import dev.store.server.testing.TestCa;
+import dev.store.server.testing.TestCluster;
+import io.grpc.Server;
+import io.grpc.stub.StreamObserver;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a real port whose event loop for clients is held up. */
+@Timeout(120)
+class AdmissionTest {
+    private static final UUID CLUSTER = new UUID(0, 1);
+
+    private final NodeThreads threads = new NodeThreads();
+    private final Endpoint listen = new Endpoint("127.0.0.1", TestCluster.freePort());
+    private final Duration minute = Duration.ofMinutes(1);
+    private final GrpcPort port = new GrpcPort(
+                    new ClientSettings(listen, listen, 10, 1_000, minute, minute, minute),
+                    threads.eventLoops(),
+                    1 << 20,
+                    Authorizer.open())
+            .enableTriage(threads);
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+    @AfterEach
+    void stop() {
+        released.complete(true);
+        threads.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberConnectsAndIsServedWhileClientsWait(boolean encrypted, @TempDir Path directory) throws Exception {
+        NodeTls tls = encrypted ? tls(directory) : null;
+        if (tls != null) {
+            port.enableTls(tls);
+        }
+        Server server = port.addInternal(new MemberGrpc.MemberImplBase() {
+                    @Override
+                    public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
+                        call.onNext(StatusResponse.newBuilder().setName("n1").build());
+                        call.onCompleted();
+                    }
+                })
+                .start();
+        threads.eventLoops().forEach(loop -> loop.execute(released::join));
+        try (GrpcMembers members = new GrpcMembers(
+                threads.eventLoops(),
+                threads.memberLoop(),
+                new ClusterGuard(CLUSTER, "n2"),
+                new PeerSettings(minute, minute, minute),
+                tls)) {
+            assertThat(members.at(listen.toString()).status().get().getName()).isEqualTo("n1");
+
+            assertThat(Stream.generate(port.load()::check).limit(5))
+                    .endsWith(ClientLoad.CLIENT_LOAD_BACKLOG, ClientLoad.CLIENT_LOAD_DELAYED);
+            released.complete(true);
+            TestCluster.await("the end of the delay", () -> port.load().check() == ClientLoad.CLIENT_LOAD_UNSPECIFIED);
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    private static @Nullable NodeTls tls(Path directory) {
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("n1", "CN=n1", List.of("n1.member.store"));
+        return NodeTls.open(
+                SettingsLoader.load(new SettingsSources(null, Map.of(), ca.settings("n1", "require")))
+                        .settings()
+                        .tls(),
+                "n1");
+    }
+}
