@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class Client implements Call.Factory {
     private static final Backoff PENALTY = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final Backoff RETRY = Backoff.of(Duration.ofMillis(25), Duration.ofMillis(500));
+    static final Backoff RESUBSCRIBE = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private final Generator generator;
     private final String address;
     private final @Nullable String token;
     private final List<Member> members;
+    private final double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1);
     private Member current;
     private long revision;
     private @Nullable StoreException lastError;
@@ -73,6 +75,21 @@ final class Client implements Call.Factory {
                     : usable.get(ThreadLocalRandom.current().nextInt(usable.size()));
         }
         return current;
+    }
+
+    /** The number of the member that the next call goes to. */
+    int member() {
+        return pick().number;
+    }
+
+    /** The delay before a subscription resumes. Subscriptions that have failed together wait equally long. */
+    Duration resubscribeDelay(int earlierFailures) {
+        long bound = Math.min(RESUBSCRIBE.longestNanos(), RESUBSCRIBE.firstNanos() << Math.min(earlierFailures, 10));
+        return Duration.ofNanos((long) (bound * jitter));
+    }
+
+    void failed(int member, StoreException error, Consumer<StoreException> onFailure) {
+        failed(members.get(member), error, onFailure);
     }
 
     private void failed(Member member, StoreException error, Consumer<StoreException> onFailure) {

@@ -14,7 +14,9 @@ final class Fields {
         CodedInputStream input = message.newCodedInput();
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
             if (WireFormat.getTagFieldNumber(tag) == field) {
-                return input.readInt64();
+                return WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_FIXED64
+                        ? input.readFixed64()
+                        : input.readInt64();
             }
             input.skipField(tag);
         }
@@ -23,18 +25,22 @@ final class Fields {
 
     /** The last occurrence of a nested message; empty if there is none. */
     static ByteString last(ByteString message, int field) throws IOException {
+        ByteString[] last = {ByteString.EMPTY};
+        forEach(message, field, nested -> last[0] = nested);
+        return last[0];
+    }
+
+    /** Passes on each occurrence of a nested message, without copying it. */
+    static void forEach(ByteString message, int field, Call.Receiver receiver) throws IOException {
         CodedInputStream input = message.newCodedInput();
-        int start = 0;
-        int length = 0;
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
             if (WireFormat.getTagFieldNumber(tag) == field) {
-                length = input.readRawVarint32();
-                start = input.getTotalBytesRead();
+                int length = input.readRawVarint32();
                 input.skipRawBytes(length);
+                receiver.accept(message.substring(input.getTotalBytesRead() - length, input.getTotalBytesRead()));
             } else {
                 input.skipField(tag);
             }
         }
-        return message.substring(start, start + length);
     }
 }

@@ -5,7 +5,7 @@ import java.util.Locale;
 /** A server, and the protocol through which the applications use it. */
 enum FleetSystem {
     STORE,
-    /** Store, with the streams of the Java client of release 0.3. */
+    /** Store, with the streams of the Java client of commit 6bd8500a. */
     STORE_RELEASED,
     STORE_ETCD,
     STORE_CONSUL,
@@ -27,7 +27,9 @@ enum FleetSystem {
                 profile,
                 client,
                 registrar,
-                usesEtcdApi() ? new EtcdSubscriber(client, profile) : new StoreSubscriber(client, profile, options));
+                usesEtcdApi()
+                        ? new EtcdSubscriber(client, profile)
+                        : new StoreSubscriber(client, profile, options.balancers, this == STORE_RELEASED));
     }
 
     Operator operator() {

@@ -2,6 +2,7 @@ package dev.store.bench.fleet;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigChange;
 import dev.store.api.v1.ConfigEntry;
@@ -12,6 +13,8 @@ import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.KnownService;
+import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.api.v1.TrafficWatchResponse;
@@ -27,16 +30,19 @@ import org.jspecify.annotations.Nullable;
 /** Subscribes to services, their traffic policies and the configuration entry as Store's Java client does. */
 final class StoreSubscriber implements Subscriber {
     private final Client client;
-    private final Call.Factory streams;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Subscription entry;
+    /** Whether each subscription has its own stream, and downloads its service again when it resumes. */
+    private boolean released;
 
-    StoreSubscriber(Client client, Profile profile, FleetOptions options) {
+    private @Nullable SharedStream shared;
+
+    StoreSubscriber(Client client, Profile profile, boolean balancers, boolean released) {
         this.client = client;
-        streams = client;
+        this.released = released;
         for (String service : profile.watched()) {
             subscriptions.add(new ServiceSubscription(service));
-            if (options.balancers) {
+            if (balancers) {
                 subscriptions.add(new PolicySubscription(service));
             }
         }
@@ -69,6 +75,16 @@ final class StoreSubscriber implements Subscriber {
         return subscriptions.get(0).revision;
     }
 
+    private Call.Factory streams() {
+        if (released) {
+            return client;
+        }
+        if (shared == null || !shared.acceptsSubscriptions()) {
+            shared = new SharedStream(client);
+        }
+        return shared;
+    }
+
     private abstract class Subscription {
         private final MethodDescriptor<?, ?> method;
         private @Nullable Call call;
@@ -85,16 +101,22 @@ final class StoreSubscriber implements Subscriber {
         abstract void receive(ByteString response) throws IOException;
 
         final void open() {
-            call = streams.open(
-                    method,
-                    response -> {
-                        failures = 0;
-                        receive(response);
-                    },
-                    error -> {
-                        complete = false;
-                        client.after(BACKOFF.pause(++failures), this::open);
-                    });
+            call = streams()
+                    .open(
+                            method,
+                            response -> {
+                                failures = 0;
+                                receive(response);
+                            },
+                            error -> {
+                                complete = false;
+                                released |= error.code() == ErrorCode.UNIMPLEMENTED;
+                                client.after(
+                                        released
+                                                ? Client.RESUBSCRIBE.pause(++failures)
+                                                : client.resubscribeDelay(failures++),
+                                        this::open);
+                            });
             send(request());
         }
 
@@ -105,6 +127,8 @@ final class StoreSubscriber implements Subscriber {
 
     private final class ServiceSubscription extends Subscription {
         private final String service;
+        private long lastChange;
+        private long checksum;
 
         ServiceSubscription(String service) {
             super(DiscoveryGrpc.getWatchServicesMethod());
@@ -113,14 +137,24 @@ final class StoreSubscriber implements Subscriber {
 
         @Override
         MessageLite request() {
-            return WatchServicesRequest.newBuilder()
-                    .setService(service)
-                    .setAtLeastRevision(client.revision())
-                    .build();
+            WatchServicesRequest.Builder request =
+                    WatchServicesRequest.newBuilder().setService(service).setAtLeastRevision(client.revision());
+            if (!released && checksum != 0) {
+                request.addKnown(KnownService.newBuilder()
+                        .setService(service)
+                        .setRevision(lastChange)
+                        .setChecksum(checksum));
+            }
+            return request.build();
         }
 
         @Override
         void receive(ByteString response) throws IOException {
+            ByteString summary = Fields.last(response, WatchServicesResponse.SERVICES_FIELD_NUMBER);
+            if (!summary.isEmpty()) {
+                lastChange = Fields.number(summary, ServiceSummary.LAST_CHANGE_REVISION_FIELD_NUMBER);
+                checksum = Fields.number(response, WatchServicesResponse.CHECKSUM_FIELD_NUMBER);
+            }
             complete = complete || Fields.number(response, WatchServicesResponse.COMPLETE_FIELD_NUMBER) != 0;
             if (complete) {
                 revision = Math.max(revision, Fields.number(response, WatchServicesResponse.REVISION_FIELD_NUMBER));
@@ -154,6 +188,9 @@ final class StoreSubscriber implements Subscriber {
     private final class EntrySubscription extends Subscription {
         private final String id;
         private long version;
+        private boolean wasComplete;
+        /** Whether the current stream has carried an acknowledgement. */
+        private boolean acknowledged;
 
         EntrySubscription(String id) {
             super(ConfigGrpc.getSubscribeMethod());
@@ -162,10 +199,13 @@ final class StoreSubscriber implements Subscriber {
 
         @Override
         MessageLite request() {
+            acknowledged = false;
             ConfigSubscription.Builder start = ConfigSubscription.newBuilder()
                     .setInstance(ConfigInstance.newBuilder().setId(id))
                     .addEntries(Profile.ENTRY)
                     .setWithJson(true)
+                    .setAcceptGzip(!released)
+                    .setSerializable(!released && wasComplete)
                     .setAtLeastRevision(client.revision());
             if (version > 0) {
                 start.addKnown(ConfigKnown.newBuilder().setKey(Profile.ENTRY).setVersion(version));
@@ -186,12 +226,16 @@ final class StoreSubscriber implements Subscriber {
             }
             if (!complete && Fields.number(response, ConfigSubscribeResponse.IN_STEP_FIELD_NUMBER) != 0) {
                 complete = true;
-                acknowledge();
+                wasComplete = true;
+                if (released || !acknowledged) {
+                    acknowledge();
+                }
             }
         }
 
         private void acknowledge() {
             if (version > 0) {
+                acknowledged = true;
                 send(ConfigSubscribeRequest.newBuilder()
                         .setAck(ConfigAck.newBuilder().setKey(Profile.ENTRY).setVersion(version))
                         .build());
