@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the JVM flags that {@code bin/store} chooses, with a fake {@code java} that prints its arguments. */
 class LauncherFlagsTest {
     private static final String SERIAL = "-XX:+UseSerialGC";
+    private static final String YOUNG = "-XX:MaxNewSize=40m";
+    private static final String G1 = "-XX:+UseG1GC";
     private static final String EARLY_COMPILATION = "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.033";
     private static final String NO_CALL_PROFILE = "-XX:-C1ProfileCalls";
 
@@ -57,8 +60,8 @@ class LauncherFlagsTest {
     void theDefaultsApplyWhenTheEnvironmentChoosesNothing() throws Exception {
         Map<String, String> unrelated = Map.of("JAVA_TOOL_OPTIONS", "-Dx=-Xmx1g -XX:+UseGCOverheadLimit");
 
-        assertThat(flags(Map.of(), "server")).contains(SERIAL, "-Xms184m", "-Xmn40m", "-Xmx512m");
-        assertThat(flags(unrelated, "server")).contains(SERIAL, "-Xms184m", "-Xmn40m", "-Xmx512m");
+        assertThat(flags(Map.of(), "server")).contains(SERIAL, "-Xms184m", YOUNG, "-Xmx512m");
+        assertThat(flags(unrelated, "server")).contains(SERIAL, "-Xms184m", YOUNG, "-Xmx512m");
         assertThat(flags(unrelated, "get", "k")).contains(SERIAL);
     }
 
@@ -67,7 +70,7 @@ class LauncherFlagsTest {
     void aCollectorInTheEnvironmentReplacesTheDefault(String variable) throws Exception {
         Map<String, String> environment = Map.of(variable, "-Da=b\n'-XX:+UseG1GC'");
 
-        assertThat(flags(environment, "server")).contains("-Xmx512m").doesNotContain(SERIAL, "-Xmn40m");
+        assertThat(flags(environment, "server")).contains("-Xmx512m").doesNotContain(SERIAL, YOUNG);
         assertThat(flags(environment, "get", "k"))
                 .contains("dev.store.cli.Store")
                 .doesNotContain(SERIAL);
@@ -79,6 +82,32 @@ class LauncherFlagsTest {
         assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", flag), "server"))
                 .contains(SERIAL, "-XX:MaxDirectMemorySize=256m", "-XX:+ExitOnOutOfMemoryError")
                 .doesNotContain("-Xms184m", "-Xmx512m");
+    }
+
+    @Test
+    void aLargeHeapGetsACollectorAndBuffersThatSuitIt() throws Exception {
+        // Only a real JVM can compute the size of the heap.
+        Files.writeString(
+                home.resolve("bin/java"),
+                "case \"$*\" in *PrintFlagsFinal*) exec '" + System.getProperty("java.home")
+                        + "/bin/java' \"$@\" ;; esac\n",
+                StandardOpenOption.APPEND);
+        String buffers = "-XX:MaxDirectMemorySize=704m";
+
+        assertThat(flags(Map.of("STORE_HEAP_PERCENT", "50", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=8g"), "server"))
+                .contains(G1, buffers)
+                .doesNotContain(SERIAL, YOUNG, "-Xmn40m");
+        assertThat(flags(Map.of("STORE_HEAP_PERCENT", "50", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=1g"), "server"))
+                .contains(SERIAL, YOUNG);
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx4g -XX:MaxGCPauseMillis=20"), "server"))
+                .contains(G1, buffers)
+                .noneMatch(flag -> flag.contains("Pause"));
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx4g -XX:+UseZGC"), "server"))
+                .contains(buffers)
+                .doesNotContain(G1, SERIAL, YOUNG, "-Xmn40m");
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx4g " + SERIAL), "server"))
+                .contains("-Xmn40m")
+                .doesNotContain(G1);
     }
 
     @Test

@@ -35,7 +35,11 @@ public final class RowCache {
     /** A power of two. */
     private static final int STRIPES = 1 << 10;
 
+    /** The index has at most this many slots until an eighth of them have been used, so that an idle member does not pay for it. */
+    private static final int INITIAL_SLOTS = 1 << 14;
+
     private final int blockBytes;
+    private final int fullSlots;
 
     // All guarded by this. A position counts the bytes that were ever appended, and never wraps.
     private final @Nullable ByteBuffer[] blocks;
@@ -44,6 +48,9 @@ public final class RowCache {
 
     /** The number of puts for the keys that share a stripe. */
     private final int[] puts = new int[STRIPES];
+
+    /** The number of new rows after which the index gets its full size; 0 if it will not grow. */
+    private int rowsUntilGrowth;
 
     private long head;
 
@@ -56,8 +63,10 @@ public final class RowCache {
         long rowBytes = Math.max(0, maxBytes - (long) slots * (Long.BYTES + Integer.BYTES));
         this.blockBytes = (int) Math.max(1, Math.min(MAX_BLOCK_BYTES, rowBytes / MIN_BLOCKS));
         this.blocks = new ByteBuffer[(int) Math.max(1, rowBytes / blockBytes)];
-        this.positions = new long[slots];
-        this.hashes = new int[slots];
+        this.fullSlots = slots;
+        this.rowsUntilGrowth = slots > INITIAL_SLOTS ? INITIAL_SLOTS / WAYS : 0;
+        this.positions = new long[Math.min(slots, INITIAL_SLOTS)];
+        this.hashes = new int[positions.length];
         this.head = (long) blocks.length * blockBytes;
         this.tail = blockBytes;
     }
@@ -104,6 +113,7 @@ public final class RowCache {
     /** Drops all rows and nearly all of the index. Readers that are still running get correct results. */
     public synchronized void release() {
         Arrays.fill(blocks, null);
+        rowsUntilGrowth = 0;
         positions = new long[WAYS];
         hashes = new int[WAYS];
     }
@@ -157,11 +167,28 @@ public final class RowCache {
             long position = positions[slot];
             System.arraycopy(value, 0, block(position).array(), offset(position) + HEADER_BYTES + key.length, length);
         } else if ((long) HEADER_BYTES + key.length + length <= blockBytes) {
+            if (slot < 0 && rowsUntilGrowth > 0 && --rowsUntilGrowth == 0) {
+                growIndex();
+            }
             slot = slot >= 0 ? slot : oldestSlot(hash);
             hashes[slot] = hash;
             positions[slot] = append(key, value, length);
         } else if (slot >= 0) {
             positions[slot] = 0;
+        }
+    }
+
+    private void growIndex() {
+        long[] oldPositions = positions;
+        int[] oldHashes = hashes;
+        positions = new long[fullSlots];
+        hashes = new int[fullSlots];
+        for (int old = 0; old < oldPositions.length; old++) {
+            if (oldPositions[old] >= tail) {
+                int slot = oldestSlot(oldHashes[old]);
+                hashes[slot] = oldHashes[old];
+                positions[slot] = oldPositions[old];
+            }
         }
     }
 

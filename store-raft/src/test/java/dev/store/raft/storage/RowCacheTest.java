@@ -3,15 +3,18 @@ package dev.store.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -170,5 +173,18 @@ class RowCacheTest {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Test
+    void theIndexStartsSmallAndKeepsItsRowsWhenItGrows() {
+        RowCache large = new RowCache(64 << 20);
+        assertThat(large.bytes()).isLessThan(256 << 10);
+        List<byte[]> rows = IntStream.range(0, 20_000)
+                .mapToObj(i -> ByteBuffer.allocate(4).putInt(i).array())
+                .toList();
+
+        rows.forEach(row -> large.put(row, row, row.length));
+
+        assertThat(rows).allMatch(row -> Arrays.equals(large.get(row, missing -> null), row));
     }
 }

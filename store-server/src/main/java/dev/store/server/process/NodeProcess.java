@@ -11,6 +11,7 @@ import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.ProcessLog;
 import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.process.runtime.YoungGeneration;
 import dev.store.server.settings.Adapter;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.ServerSettings;
@@ -18,6 +19,7 @@ import dev.store.server.settings.SettingsPrinter;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ public final class NodeProcess implements FatalHandler {
         // Netty would make each start wait for Java Flight Recorder, which is rarely running. Set the property to get
         // Netty's events.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        limitBufferArenas();
         long pid = ProcessHandle.current().pid();
         LOG.info(
                 "starting: member={} cluster={} version={} commit={} java={} pid={} set=[{}]",
@@ -81,6 +84,18 @@ public final class NodeProcess implements FatalHandler {
                 + settings.client().advertise() + " (raft " + settings.raft().advertise() + ", data "
                 + settings.node().data().toAbsolutePath().normalize() + ", pid " + pid + ")");
         out.flush();
+    }
+
+    /**
+     * Gives each allocator of both copies of Netty one arena per event loop, and chunks of 1 MiB. Netty's default is four times
+     * as many arenas, and each keeps a chunk resident.
+     */
+    private static void limitBufferArenas() {
+        String arenas = String.valueOf(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        for (String netty : List.of("io.netty", "org.apache.ratis.thirdparty.io.netty")) {
+            System.getProperties().putIfAbsent(netty + ".allocator.numDirectArenas", arenas);
+            System.getProperties().putIfAbsent(netty + ".allocator.maxOrder", "7");
+        }
     }
 
     /** Exits immediately, without shutdown hooks, because continuing could lose or damage data. */
@@ -200,10 +215,12 @@ public final class NodeProcess implements FatalHandler {
 
     /** Runs the direct memory watchdog. This non-daemon thread also keeps the process alive. */
     private static void watchMemory() {
+        YoungGeneration young = YoungGeneration.ofProcess();
         DirectMemoryWatchdog memoryWatchdog = DirectMemoryWatchdog.ofProcess(NodeProcess::outOfMemory);
         try {
             while (true) {
                 memoryWatchdog.check();
+                young.check();
                 Thread.sleep(1_000);
             }
         } catch (InterruptedException e) {

@@ -102,7 +102,8 @@ public final class RaftSettings {
         // The open segment and this many closed segments stay on the heap, for lagging followers.
         Log.setSegmentCacheNumMax(p, 1);
         Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(storage.segmentBytes()));
-        Log.setWriteBufferSize(p, SizeInBytes.valueOf(8L << 20));
+        // The buffer is always resident. It must hold the largest entry with its length and checksum.
+        Log.setWriteBufferSize(p, SizeInBytes.valueOf(Proposer.ENTRY_LIMIT_BYTES + 4_096L));
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(Proposer.ENTRY_LIMIT_BYTES));
         // The eight requests in flight must fit into the queue of a follower's log writer, which holds 4,096 entries.
         Log.Appender.setBufferElementLimit(p, 400);

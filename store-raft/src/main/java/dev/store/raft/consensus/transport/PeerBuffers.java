@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
  * silently closes the connection that needed it, and the member would intermittently lose its leader. Logging the error
  * makes the process exit, as it does for any logged lack of memory.
  *
- * <p>It is otherwise the same as gRPC's allocator, with chunks of 2 MiB.
+ * <p>It is otherwise the same as gRPC's allocator, but a chunk has 1 MiB, the size of gRPC's largest buffer.
  */
 final class PeerBuffers extends PooledByteBufAllocator {
     private static final Logger LOG = LoggerFactory.getLogger(PeerBuffers.class);
-    private static final int MAX_ORDER = 8;
+    private static final int MAX_ORDER = 7;
     private static final ByteBufAllocator OF_PROCESS = new PeerBuffers();
 
     private PeerBuffers() {

@@ -9,10 +9,10 @@ import io.netty.buffer.PooledByteBufAllocator;
  * The allocator of socket buffers, which exits the process when direct memory runs out. Netty would only close the
  * connection that needed the buffer, so the node would keep running and lose clients and peers at random.
  *
- * <p>Otherwise it matches gRPC's own allocator, with chunks of 2 MiB.
+ * <p>Otherwise it matches gRPC's own allocator, but a chunk has 1 MiB, the size of gRPC's largest buffer.
  */
 public final class SocketBufferAllocator extends PooledByteBufAllocator {
-    private static final int MAX_ORDER = 8;
+    private static final int MAX_ORDER = 7;
     private static final ByteBufAllocator OF_PROCESS = new SocketBufferAllocator();
 
     private SocketBufferAllocator() {
