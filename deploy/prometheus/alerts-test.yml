@@ -346,6 +346,21 @@ tests:
             exp_annotations:
               summary: "memory for places at locks is nearly used up"
               description: "Requests that need more than this memory budget fail. Delete data, or raise -Xmx on all members."
+  - name: StoreFailoverOverflow
+    interval: 1m
+    input_series:
+      - series: 'store_failover_overflow{job="store",instance="n1"}'
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: StoreFailoverOverflow
+        exp_alerts:
+          - exp_labels:
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "the loss of one member would overflow the others"
+              description: "The remaining members would refuse some clients. Add a member, or raise the limit that `store status` names."
   - name: StoreCertificateExpires
     interval: 1m
     input_series:

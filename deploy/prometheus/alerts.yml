@@ -94,6 +94,14 @@ groups:
         annotations:
           summary: "memory for {{ $labels.of }} is nearly used up"
           description: "Requests that need more than this memory budget fail. Delete data, or raise -Xmx on all members."
+      - alert: StoreFailoverOverflow
+        expr: max by (job) (store_failover_overflow) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the loss of one member would overflow the others"
+          description: "The remaining members would refuse some clients. Add a member, or raise the limit that `store status` names."
       - alert: StoreCertificateExpires
         expr: store_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 1h

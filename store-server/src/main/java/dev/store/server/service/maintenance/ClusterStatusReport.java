@@ -7,6 +7,8 @@ import dev.store.api.v1.MemberReport;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.peer.ClusterSurvey;
+import dev.store.server.core.peer.v1.LocalLoadRequest;
+import dev.store.server.core.peer.v1.LocalLoadResponse;
 import dev.store.server.core.peer.v1.LocalSamplesResponse;
 import dev.store.server.core.peer.v1.MaintenancePeerGrpc;
 import io.grpc.Status;
@@ -17,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Collects the status and the request samples of all members, for a client that can reach only one of them. It also serves
- * this member's samples to the others.
+ * this member's samples and load to the others.
  */
 final class ClusterStatusReport extends MaintenancePeerGrpc.MaintenancePeerImplBase {
     private static final long TIMEOUT_SECONDS = 2;
@@ -25,11 +27,14 @@ final class ClusterStatusReport extends MaintenancePeerGrpc.MaintenancePeerImplB
     private final ServerContext context;
     private final MemberStatusCollector statuses;
     private final RequestHistory history;
+    private final FailoverHeadroom headroom;
 
-    ClusterStatusReport(ServerContext context, MemberStatusCollector statuses, RequestHistory history) {
+    ClusterStatusReport(
+            ServerContext context, MemberStatusCollector statuses, RequestHistory history, FailoverHeadroom headroom) {
         this.context = context;
         this.statuses = statuses;
         this.history = history;
+        this.headroom = headroom;
     }
 
     CompletableFuture<ClusterStatusResponse> collect(ClusterStatusRequest request) {
@@ -73,6 +78,12 @@ final class ClusterStatusReport extends MaintenancePeerGrpc.MaintenancePeerImplB
             }
         }
         return complete.build();
+    }
+
+    @Override
+    public void localLoad(LocalLoadRequest request, StreamObserver<LocalLoadResponse> call) {
+        call.onNext(headroom.local());
+        call.onCompleted();
     }
 
     @Override

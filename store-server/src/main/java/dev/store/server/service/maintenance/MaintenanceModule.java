@@ -1,11 +1,16 @@
 package dev.store.server.service.maintenance;
 
+import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The server module for cluster membership and maintenance. */
 public final class MaintenanceModule implements ServerModule {
+    private volatile @Nullable FailoverHeadroom headroom;
+
     @Override
     public void open(ServerContext context, Ports ports) {
         MemberStatusCollector statusCollector =
@@ -19,7 +24,10 @@ public final class MaintenanceModule implements ServerModule {
                                 ClientCalls.totals(ports.grpc().metrics()),
                                 System.currentTimeMillis(),
                                 System.nanoTime()));
-        ClusterStatusReport clusterStatus = new ClusterStatusReport(context, statusCollector, history);
+        FailoverHeadroom failover = new FailoverHeadroom(context, ports.grpc());
+        headroom = failover;
+        context.threads().every(FailoverHeadroom.INTERVAL, "failover headroom", failover::check);
+        ClusterStatusReport clusterStatus = new ClusterStatusReport(context, statusCollector, history, failover);
         ports.grpc()
                 .addInternal(clusterStatus)
                 .add(new ClusterService(context.replica(), statusCollector, context.headers()))
@@ -30,5 +38,19 @@ public final class MaintenanceModule implements ServerModule {
                         context.statusReporter(),
                         context.snapshots(),
                         clusterStatus));
+    }
+
+    @Override
+    public List<String> problems() {
+        FailoverHeadroom open = headroom;
+        return open == null ? List.of() : open.problems();
+    }
+
+    @Override
+    public void measure(MetricsCollector metrics) {
+        metrics.gauge(
+                "store_failover_overflow",
+                "1 if the other members could not hold all clients after the loss of one member.",
+                problems().isEmpty() ? 0 : 1);
     }
 }
