@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ResolvedService;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Applications {
     static final String NAMESPACE = "default";
 
+    private static final int MAX_LISTED = 40_000;
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final Comparator<EurekaInstance> BY_AGE =
             Comparator.comparingLong(instance -> instance.state().getModRevision());
@@ -101,6 +103,16 @@ final class Applications {
                 .orElse(null);
     }
 
+    /** Fails if the registry is too large to be listed as a whole, or to have its changes tracked. */
+    void requireListable() {
+        long instances = 0;
+        for (String name : services.names(NAMESPACE)) {
+            ResolvedService service = services.service(NAMESPACE, name);
+            instances += service == null ? 0 : service.instances().size();
+        }
+        LargeHttpResponses.requireListable("instances", instances, MAX_LISTED);
+    }
+
     /** The instances of all applications. */
     Stream<EurekaInstance> all() {
         return names().stream().flatMap(name -> instances(of(name)).values().stream());
@@ -116,7 +128,8 @@ final class Applications {
 
     /** The document of all applications, with only the instances that match the predicate. */
     ObjectNode list(Predicate<EurekaInstance> wanted, long version) {
-        List<EurekaInstance> instances = all().filter(wanted).toList();
+        List<EurekaInstance> instances = LargeHttpResponses.listable("instances", all().filter(wanted), MAX_LISTED)
+                .toList();
         return list(instances.stream().map(EurekaInstance::json), hash(instances.stream()), version);
     }
 

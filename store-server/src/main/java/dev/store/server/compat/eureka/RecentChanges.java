@@ -78,7 +78,7 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     /** A number that rises with each change of any service. Starts the tracking. */
     long registryVersion() {
-        if (!tracking.getAndSet(true)) {
+        if (startTracking()) {
             schedule();
         }
         return registryVersion.get();
@@ -86,7 +86,7 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     /** Catches up with the registry, and returns a number that rises whenever {@link #list} changes. Starts the tracking. */
     synchronized long deltaVersion() {
-        tracking.set(true);
+        startTracking();
         if (allOutdated.getAndSet(false)) {
             outdated.addAll(known.keySet());
             outdated.addAll(applications.names());
@@ -102,6 +102,7 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     /** The changes as of the last call of {@link #deltaVersion}, with the hash of the whole registry at that time. */
     synchronized ObjectNode list() {
+        applications.requireListable();
         return Applications.list(
                 Stream.concat(
                         updates.values().stream()
@@ -131,6 +132,14 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         if (tracking.get()) {
             schedule();
         }
+    }
+
+    /** Returns whether the tracking was off. */
+    private boolean startTracking() {
+        if (!tracking.get()) {
+            applications.requireListable();
+        }
+        return !tracking.getAndSet(true);
     }
 
     private void schedule() {

@@ -9,6 +9,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.raft.HeapScale;
 import dev.store.server.core.memory.ResponseMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,7 +17,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Bounds the memory of large HTTP responses.
@@ -90,6 +93,27 @@ public final class LargeHttpResponses {
             throw new NoPermitException();
         }
         releaseOnCompletion(request);
+    }
+
+    /**
+     * Refuses a list that is too large to build. A member holds far more instances than it can convert to JSON at once.
+     *
+     * @param defaultMax the limit with the default heap
+     */
+    public static void requireListable(String unit, long count, int defaultMax) {
+        long max = (long) defaultMax * HeapScale.factor();
+        if (count > max) {
+            throw new StoreException(
+                    ErrorCode.RESULT_TOO_LARGE,
+                    unit + " in the response: more than " + max
+                            + " (expected: at most that; query single services, or raise -Xmx)");
+        }
+    }
+
+    /** Applies {@link #requireListable} to the elements of a stream as they pass. */
+    public static <T> Stream<T> listable(String unit, Stream<T> elements, int defaultMax) {
+        AtomicLong count = new AtomicLong();
+        return elements.peek(element -> requireListable(unit, count.incrementAndGet(), defaultMax));
     }
 
     private static CompletableFuture<Void> permit(ServiceRequestContext request) {

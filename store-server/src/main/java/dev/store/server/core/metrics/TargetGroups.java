@@ -6,6 +6,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
+import dev.store.server.core.http.LargeHttpResponses;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * instance serves its metrics. The default is its port named {@code metrics}, or else its first port.
  */
 final class TargetGroups {
+    private static final int MAX_BYTES = 60 << 20;
     private static final String META = "__meta_store_";
 
     private final String namespace;
@@ -57,6 +59,7 @@ final class TargetGroups {
                 }
                 json.writeEndObject();
                 json.writeEndObject();
+                LargeHttpResponses.requireListable("bytes", text.size(), MAX_BYTES);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

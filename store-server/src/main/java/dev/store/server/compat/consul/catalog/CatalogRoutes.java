@@ -16,6 +16,7 @@ import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.ServiceReads;
+import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.records.Instances;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * registered them.
  */
 public final class CatalogRoutes {
+    private static final int MAX_LISTED = 100_000;
+
     private static final List<String> STATES =
             List.of("any", "passing", "warning", "critical", "unknown", "maintenance");
 
@@ -109,9 +113,13 @@ public final class CatalogRoutes {
         return Comparator.comparing(item -> !node.apply(item).equalsIgnoreCase(name));
     }
 
+    private static Stream<ObjectNode> listable(Stream<ObjectNode> objects) {
+        return LargeHttpResponses.listable("nodes and checks", objects, MAX_LISTED);
+    }
+
     private static ConsulResponse list(ServiceReads.Result found, long known, Supplier<Stream<ObjectNode>> objects) {
         return ConsulResponse.json(found.estimatedBytes(), () -> ConsulJson.array()
-                        .addAll(objects.get().toList()))
+                        .addAll(listable(objects.get()).toList()))
                 .withIndex(found.index(known));
     }
 
@@ -207,10 +215,14 @@ public final class CatalogRoutes {
     }
 
     private static Stream<ObjectNode> checks(
-            ConsulRequest request, Stream<CatalogNode> nodes, Stream<InstanceState> instances) {
-        return Stream.concat(
-                        nodes.flatMap(node -> node.checks().stream()),
-                        instances.flatMap(state -> ConsulCheckJson.of(state).stream()))
+            ConsulRequest request,
+            Stream<CatalogNode> nodes,
+            Stream<InstanceState> instances,
+            Predicate<? super ObjectNode> wanted) {
+        return listable(Stream.concat(
+                                nodes.flatMap(node -> node.checks().stream()),
+                                instances.flatMap(state -> ConsulCheckJson.of(state).stream()))
+                        .filter(wanted))
                 .sorted(near(request, (JsonNode check) -> check.path("Node").asText())
                         .thenComparing(ConsulCheckJson.ORDER));
     }
@@ -221,9 +233,10 @@ public final class CatalogRoutes {
         return BlockingQueries.execute(
                 request, ServiceReads.changesIgnoringCase(request, service), (read, known) -> ServiceReads.one(
                                 request, read, service)
-                        .thenApply(found ->
-                                list(found, known, () -> checks(request, Stream.of(), onWantedNodes(request, found))
-                                        .filter(filter))));
+                        .thenApply(found -> list(
+                                found,
+                                known,
+                                () -> checks(request, Stream.of(), onWantedNodes(request, found), filter))));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
@@ -231,9 +244,11 @@ public final class CatalogRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
         return all(
                 request,
-                (found, known) -> list(found, known, () -> checks(
-                                request, Stream.ofNullable(nodes(request, found).get(name)), on(name, found))
-                        .filter(filter)));
+                (found, known) -> list(
+                        found,
+                        known,
+                        () -> checks(
+                                request, Stream.ofNullable(nodes(request, found).get(name)), on(name, found), filter)));
     }
 
     private static CompletableFuture<ConsulResponse> checksInState(ConsulRequest request) {
@@ -245,13 +260,16 @@ public final class CatalogRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
         return all(
                 request,
-                (found, known) -> list(found, known, () -> checks(
+                (found, known) -> list(
+                        found,
+                        known,
+                        () -> checks(
                                 request,
                                 nodes(request, found).values().stream()
                                         .filter(node -> node.matchesNodeMeta(request.params())),
-                                onWantedNodes(request, found))
-                        .filter(check -> status.equals("any")
-                                || check.path("Status").asText().equals(status))
-                        .filter(filter)));
+                                onWantedNodes(request, found),
+                                check -> (status.equals("any")
+                                                || check.path("Status").asText().equals(status))
+                                        && filter.test(check))));
     }
 }
