@@ -58,7 +58,7 @@ public final class Limits {
     /** Longest time to live of a lease. */
     public static final Duration LEASE_TTL_MAX = Duration.ofDays(365);
 
-    /** Most leases of a cluster. */
+    /** Most leases of a cluster, for each 512 MiB of the leader's heap. */
     public static final int LEASES = 300_000;
 
     /** Most keys attached to one lease. */
@@ -70,7 +70,7 @@ public final class Limits {
     /** Most watches on one stream. etcd's Go client puts all its watches on one. */
     public static final int WATCHES_PER_STREAM = 100_000;
 
-    /** Most watches on one member. */
+    /** Most watches on one member, for each 512 MiB of heap. */
     public static final int WATCHES_PER_MEMBER = 100_000;
 
     /** Shortest interval of progress notifications. */
@@ -243,7 +243,7 @@ public final class Limits {
     /** Most holders and waiters of one lock. */
     public static final int LOCK_QUEUE = 10_000;
 
-    /** Most calls that wait for locks, barriers and latches on one member. */
+    /** Most calls that wait for locks, barriers and latches on one member, for each 512 MiB of heap. */
     public static final int LOCK_WAITS_PER_MEMBER = 100_000;
 
     /** Longest wait for a lock, barrier or latch in one call. */
@@ -404,10 +404,15 @@ public final class Limits {
     /** Most live logins of a user from one interface and IP address. */
     public static final int LOGINS_PER_USER = 100;
 
-    /** Most live logins of a user from all addresses, while the cluster has fewer than half of {@link #LOGINS}. */
+    /**
+     * The former limit on the live logins of a user from all addresses.
+     *
+     * @deprecated a user can add logins until the cluster has half of {@link #LOGINS}
+     */
+    @Deprecated
     public static final int LOGINS_PER_FLEET = 10_000;
 
-    /** Most live logins of a cluster. */
+    /** Most live logins of a cluster, for each 512 MiB of heap. */
     public static final int LOGINS = 100_000;
 
     /** Shortest lifetime of a login token. */

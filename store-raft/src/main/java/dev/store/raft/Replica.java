@@ -21,10 +21,12 @@ import dev.store.raft.watch.WatchHub;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,10 +161,15 @@ public interface Replica extends AutoCloseable {
     CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId);
 
     /**
-     * The leases of all namespaces that this member has applied, ordered by id. It is cheap and never blocks. After
+     * The leases of all namespaces that this member has applied, ordered by id. It never blocks. After
      * {@link #read} has completed, the list has the consistency that the read required.
      */
     List<LeaseState> leases();
+
+    /** The number of leases in each namespace that has any. A real replica keeps these counts, and visits no lease. */
+    default Map<String, Long> leaseCounts() {
+        return leases().stream().collect(Collectors.groupingBy(LeaseState::namespace, Collectors.counting()));
+    }
 
     /** Returns the lease with the given id from {@link #leases}. */
     default Optional<LeaseState> lease(long leaseId) {

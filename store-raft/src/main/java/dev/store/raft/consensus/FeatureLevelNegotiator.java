@@ -1,5 +1,6 @@
 package dev.store.raft.consensus;
 
+import dev.store.raft.HeapScale;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.keyspace.FeatureLevel;
@@ -53,6 +54,9 @@ final class FeatureLevelNegotiator {
         }
         if (level > FeatureLevel.FIRST) {
             entry.setLevel(level);
+        }
+        if (level >= FeatureLevel.FLEET) {
+            entry.setHeapFactor(HeapScale.factor());
         }
     }
 

@@ -34,6 +34,7 @@ import dev.store.raft.watch.WatchHub;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -226,6 +227,11 @@ public final class RatisReplica implements Replica {
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
         return callLeader(timeout, member -> member.timeToLive(namespace, leaseId));
+    }
+
+    @Override
+    public Map<String, Long> leaseCounts() {
+        return core.holder().with(Keyspace::leaseCounts);
     }
 
     @Override

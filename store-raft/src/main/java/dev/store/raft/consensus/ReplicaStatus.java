@@ -152,7 +152,9 @@ final class ReplicaStatus {
                 .addAllProblems(disk.problems());
         return holder.with(keyspace -> response.setStorage(storage(keyspace, stats))
                 .addAllProblems(clockProblems(keyspace.wallTimeMs(), System.currentTimeMillis()))
-                .setLeases(keyspace.leases().size())
+                .setLeases(keyspace.leaseCounts().values().stream()
+                        .mapToInt(Long::intValue)
+                        .sum())
                 .build());
     }
 

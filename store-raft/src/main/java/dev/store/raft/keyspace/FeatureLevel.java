@@ -35,7 +35,7 @@ public final class FeatureLevel {
      */
     public static final int PROXY_POLICIES = 6;
 
-    /** Room for large fleets: the limits on leases, writing clients and logins are higher, and the heap limits them first. */
+    /** The limits on leases and client sessions follow the leader's heap, see {@link #heapFactor}. */
     public static final int FLEET = 7;
 
     /** The highest level that this version supports. */
@@ -51,5 +51,10 @@ public final class FeatureLevel {
                     + NEWEST + "; the log was written by a newer version of Store)");
         }
         return level;
+    }
+
+    /** The factor by which an entry multiplies the limits on leases and client sessions. */
+    public static int heapFactor(LogBatch batch) {
+        return batch.getLevel() >= FLEET ? Math.max(1, batch.getHeapFactor()) : 1;
     }
 }

@@ -7,6 +7,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LogBatch;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,9 @@ public interface Keyspace extends AutoCloseable {
 
     /** All leases, in order of id. */
     List<LeaseState> leases();
+
+    /** The number of leases in each namespace that has any. Unlike {@link #leases}, it visits no lease. */
+    Map<String, Long> leaseCounts();
 
     /** The scoped keys attached to a lease, in order; empty if there is no such lease. */
     List<ByteString> leaseKeys(long leaseId);

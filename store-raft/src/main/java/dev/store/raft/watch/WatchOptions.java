@@ -1,6 +1,7 @@
 package dev.store.raft.watch;
 
 import dev.store.api.Limits;
+import dev.store.raft.HeapScale;
 
 /**
  * The limits of the watch hub.
@@ -24,9 +25,9 @@ public record WatchOptions(
         int joinRevisions,
         int watchers) {
 
-    /** The limits for a member with the default heap. */
-    public static final WatchOptions DEFAULTS =
-            new WatchOptions(16L << 20, 32L << 20, 1_024, 1 << 20, 256 << 10, 512, Limits.WATCHES_PER_MEMBER);
+    /** The limits of a member. */
+    public static final WatchOptions DEFAULTS = new WatchOptions(
+            16L << 20, 32L << 20, 1_024, 1 << 20, 256 << 10, 512, HeapScale.of(Limits.WATCHES_PER_MEMBER));
 
     public WatchOptions {
         positive("ringBytes", ringBytes);

@@ -211,6 +211,11 @@ final class MapKeyspace implements Keyspace {
     }
 
     @Override
+    public Map<String, Long> leaseCounts() {
+        return Map.of();
+    }
+
+    @Override
     public List<LeaseState> leases() {
         return List.of();
     }

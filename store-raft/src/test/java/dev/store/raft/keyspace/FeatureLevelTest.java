@@ -37,6 +37,18 @@ class FeatureLevelTest {
     private final TestKeyspace test = new TestKeyspace(store);
 
     @Test
+    void theHeapFactorCountsOnlyFromItsLevel() {
+        LogBatch.Builder batch = LogBatch.newBuilder().setHeapFactor(8);
+
+        assertThat(FeatureLevel.heapFactor(
+                        batch.setLevel(FeatureLevel.FLEET - 1).build()))
+                .isOne();
+        assertThat(FeatureLevel.heapFactor(batch.setLevel(FeatureLevel.FLEET).build()))
+                .isEqualTo(8);
+        assertThat(FeatureLevel.heapFactor(batch.clearHeapFactor().build())).isOne();
+    }
+
+    @Test
     void anAppliedLevelIsPermanentAndSurvivesARestart() {
         assertThat(test.keyspace.featureLevel()).isEqualTo(FeatureLevel.FIRST);
         apply(FeatureLevel.BOUNDED, put("a", "1"));

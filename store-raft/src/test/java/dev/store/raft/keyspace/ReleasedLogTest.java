@@ -21,7 +21,13 @@ class ReleasedLogTest {
      * error, because the response to a failed operation is part of the state.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"released-log.gz", "released-log-c3596341.gz", "released-log-6bd8500a.gz"})
+    @ValueSource(
+            strings = {
+                "released-log.gz",
+                "released-log-c3596341.gz",
+                "released-log-6bd8500a.gz",
+                "released-log-level-7.gz"
+            })
     void everyEntryOfAReleasedLogIsAppliedToTheSameState(String log) throws IOException {
         TestKeyspace test = new TestKeyspace(new MemoryStore());
         try (InputStream file = Objects.requireNonNull(ReleasedLogTest.class.getResourceAsStream(log));

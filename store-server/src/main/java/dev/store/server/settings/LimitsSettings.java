@@ -1,6 +1,7 @@
 package dev.store.server.settings;
 
 import dev.store.api.Limits;
+import dev.store.raft.HeapScale;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
@@ -31,9 +32,9 @@ public record LimitsSettings(
             "Maximum number of watches on one stream.");
     private static final Setting<Integer> WATCHES_PER_MEMBER = SECTION.setting(
             "watches-per-member",
-            SettingType.number(1, Limits.WATCHES_PER_MEMBER),
+            SettingType.number(1, Limits.WATCHES_PER_MEMBER * HeapScale.MAX_FACTOR),
             String.valueOf(Limits.WATCHES_PER_MEMBER),
-            "Maximum number of watches on this node.");
+            "Maximum number of watches on this node. At most 100000 for each 512 MiB of heap take effect.");
     private static final Setting<Integer> READ_THREADS = SECTION.setting(
             "read-threads",
             SettingType.number(1, 256),

@@ -62,6 +62,7 @@ final class BatchApplier {
     private final LogPosition position;
     private final Stamp stamp;
     private final long wallTimeMs;
+    private final int heapFactor;
     private final long leaseTimeMs;
     private long revision;
     private long compactRevision;
@@ -71,8 +72,9 @@ final class BatchApplier {
      *
      * @param inTerm whether the lease clock shows the time at which the entry was proposed
      * @param featureLevel the {@link FeatureLevel} at which it is applied
+     * @param heapFactor multiplies the limits on leases and client sessions
      */
-    record Stamp(boolean inTerm, int featureLevel) {}
+    record Stamp(boolean inTerm, int featureLevel, int heapFactor) {}
 
     /** The parts of the state that are held in memory. */
     record Tables(LeaseTable leases, SessionTable sessions, AccessState access) {}
@@ -98,6 +100,7 @@ final class BatchApplier {
         this.leaseCommands = new LeaseCommands(this, leases, batch);
         this.position = before.applied();
         this.stamp = stamp;
+        this.heapFactor = stamp.heapFactor;
         this.budget = new EntryBudget(stamp.featureLevel);
         this.wallTimeMs = before.wallTimeMs();
         this.leaseTimeMs = before.leaseTimeMs();
@@ -189,7 +192,7 @@ final class BatchApplier {
             claim = stamp.featureLevel >= FeatureLevel.OWNERSHIP
                     ? OperationClaim.of(command, access.table(), sessions)
                     : new OperationClaim(command.getOperation(), null);
-            CommandResult kept = sessions.storedResult(claim.operation(), reader);
+            CommandResult kept = sessions.storedResult(claim.operation(), reader, heapFactor);
             if (kept != null) {
                 return kept;
             }
@@ -298,10 +301,10 @@ final class BatchApplier {
 
     /** Fails if there are too many leases. */
     void requireLeaseCapacity() {
-        if (budget.isBounded() && leases.size() >= EntryBudget.LEASES) {
+        long max = (long) EntryBudget.LEASES * heapFactor;
+        if (budget.isBounded() && leases.size() >= max) {
             throw new StoreException(
-                    ErrorCode.OVERLOADED,
-                    "leases: " + leases.size() + " (expected: at most " + EntryBudget.LEASES + ")");
+                    ErrorCode.OVERLOADED, "leases: " + leases.size() + " (expected: at most " + max + ")");
         }
     }
 

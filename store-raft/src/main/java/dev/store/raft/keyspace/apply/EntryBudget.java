@@ -28,7 +28,7 @@ public final class EntryBudget {
     /** The maximum size of the results. */
     public static final long RESULT_BYTES = 64L << 20;
 
-    /** The maximum number of leases in the cluster. Every member holds all of them in memory. */
+    /** The maximum number of leases with the default heap. Every member holds all of them in memory. */
     static final int LEASES = Limits.LEASES;
 
     private final boolean bounded;

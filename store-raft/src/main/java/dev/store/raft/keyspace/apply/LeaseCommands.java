@@ -102,7 +102,7 @@ final class LeaseCommands {
         long deadlineMs = batch.leaseTimeMs() + grant.getTtlMs();
         put(new LeaseState(
                 id,
-                namespace,
+                leases.shared(namespace),
                 grant.getTtlMs(),
                 batch.wallTimeMs(),
                 deadlineMs,

@@ -12,7 +12,9 @@ import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCursor;
 import dev.store.raft.storage.WriteBatchBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class LeaseTable {
     private final ConcurrentSkipListMap<Long, LeaseState> leases = new ConcurrentSkipListMap<>();
     /** Tracked separately, because the map's own size() is a scan. */
     private int size;
+
+    /** The number of leases in each namespace that has any. All those leases share the string of the key. */
+    private final ConcurrentSkipListMap<String, Long> counts = new ConcurrentSkipListMap<>();
 
     private final OwnerRows owners = new OwnerRows();
 
@@ -31,7 +36,7 @@ final class LeaseTable {
             for (boolean valid = rows.first(); valid; valid = rows.next()) {
                 LeaseState lease = table.decode(Rows.idOfLease(rows.key()), rows.value());
                 table.leases.put(lease.id(), lease);
-                table.size++;
+                table.tally(lease, 1);
             }
         }
         try (RowCursor rows = reader.cursor(Rows.table('a'), Rows.table('b'))) {
@@ -62,6 +67,21 @@ final class LeaseTable {
         return owner == null ? null : owners.intern(owner);
     }
 
+    /** An equal name of a namespace, shared with its other leases. */
+    String shared(String namespace) {
+        String known = counts.ceilingKey(namespace);
+        return known != null && known.equals(namespace) ? known : namespace;
+    }
+
+    private void tally(LeaseState lease, int change) {
+        size += change;
+        counts.merge(lease.namespace(), (long) change, (count, more) -> count + more == 0 ? null : count + more);
+    }
+
+    Map<String, Long> counts() {
+        return Collections.unmodifiableMap(counts);
+    }
+
     List<LeaseState> all() {
         return List.copyOf(leases.values());
     }
@@ -71,12 +91,17 @@ final class LeaseTable {
     }
 
     void put(LeaseState lease, WriteBatchBuffer batch) {
-        size += leases.put(lease.id(), lease) == null ? 1 : 0;
+        if (leases.put(lease.id(), lease) == null) {
+            tally(lease, 1);
+        }
         batch.put(Rows.lease(lease.id()), encode(lease));
     }
 
     void remove(long leaseId, WriteBatchBuffer batch) {
-        size -= leases.remove(leaseId) == null ? 0 : 1;
+        LeaseState removed = leases.remove(leaseId);
+        if (removed != null) {
+            tally(removed, -1);
+        }
         batch.delete(Rows.lease(leaseId));
     }
 
@@ -131,7 +156,7 @@ final class LeaseTable {
         long grantedAtMs = reader.number();
         long deadlineMs = reader.number();
         long epoch = reader.number();
-        String namespace = reader.text();
+        String namespace = shared(reader.text());
         return new LeaseState(id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, owners.read(reader));
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionTable {
     /**
-     * The maximum number of sessions. Further clients are refused, because evicting a session early would break
+     * The maximum number of sessions with the default heap. Further clients are refused, because evicting a session early would break
      * exactly-once semantics.
      */
     static final int MAX_SESSIONS = 200_000;
@@ -106,13 +106,14 @@ final class SessionTable {
      *     was too large to store, {@code OVERLOADED} if there are too many sessions
      */
     @Nullable
-    CommandResult storedResult(OperationId operation, OrderedReader reader) {
+    CommandResult storedResult(OperationId operation, OrderedReader reader, int heapFactor) {
         Session session = sessions.get(operation.getClientId());
         if (session == null) {
-            if (sessions.size() >= MAX_SESSIONS) {
+            long max = (long) MAX_SESSIONS * heapFactor;
+            if (sessions.size() >= max) {
                 throw new StoreException(
                         ErrorCode.OVERLOADED,
-                        "operation.client_id: more than " + MAX_SESSIONS + " clients within "
+                        "operation.client_id: more than " + max + " clients within "
                                 + Limits.OPERATION_MEMORY.toMinutes()
                                 + " minutes (expected: clients that are kept and used"
                                 + " for many operations)");

@@ -27,6 +27,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.LogBatch;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -161,7 +162,7 @@ public final class StoredKeyspace implements Keyspace {
                 Math.max(before.wallTimeMs(), batch.getWallTimeMs()),
                 stampedInTerm ? Math.max(before.leaseTimeMs(), batch.getLeaseTimeMs()) : before.leaseTimeMs(),
                 before.hash());
-        BatchApplier.Stamp stamp = new BatchApplier.Stamp(stampedInTerm, level);
+        BatchApplier.Stamp stamp = new BatchApplier.Stamp(stampedInTerm, level, FeatureLevel.heapFactor(batch));
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
         BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, writeBatch);
         List<CommandResult> results = applier.apply(commands);
@@ -307,6 +308,11 @@ public final class StoredKeyspace implements Keyspace {
     @Override
     public Optional<LeaseState> lease(long leaseId) {
         return Optional.ofNullable(leases.get(leaseId));
+    }
+
+    @Override
+    public Map<String, Long> leaseCounts() {
+        return leases.counts();
     }
 
     @Override

@@ -97,7 +97,9 @@ public final class SmallHeap implements AutoCloseable {
                 expect(1, apply(Commands.compact(keyspace.revision())).hasEmpty() ? 1 : 0);
             case GRANT_LEASE -> {
                 grantAll();
-                expectFailure(ErrorCode.OVERLOADED, apply(grant(EntryBudget.LEASES + 1, 1_000)));
+                expectRoomOnlyWithALargerHeap(grant(EntryBudget.LEASES + 1, 1_000));
+                apply(Commands.revoke(EntryBudget.LEASES + 1));
+                expect(EntryBudget.LEASES, keyspace.leaseCounts().getOrDefault("default", 0L));
             }
             case RENEW_LEASES -> {
                 RenewLeases.Builder all = RenewLeases.newBuilder();
@@ -196,6 +198,18 @@ public final class SmallHeap implements AutoCloseable {
                 batch = LogBatch.newBuilder();
             }
         }
+        expectRoomOnlyWithALargerHeap(Commands.as(SessionTable.MAX_SESSIONS + 1, 1, Commands.put("many/0", "value")));
+    }
+
+    private void expectRoomOnlyWithALargerHeap(Command command) {
+        expectFailure(ErrorCode.OVERLOADED, apply(command));
+        expect(
+                0,
+                apply(LogBatch.newBuilder().setHeapFactor(2).addCommands(command))
+                                .get(0)
+                                .hasFailure()
+                        ? 1
+                        : 0);
     }
 
     /** Attaches the maximum number of keys to the lease, each of the maximum length. */

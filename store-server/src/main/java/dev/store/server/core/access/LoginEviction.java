@@ -1,6 +1,7 @@
 package dev.store.server.core.access;
 
 import dev.store.api.Limits;
+import dev.store.raft.HeapScale;
 import dev.store.raft.access.Credential;
 import dev.store.raft.v1.AccessLoginRecord;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ final class LoginEviction {
      * @param clusterLogins the logins of all users
      */
     static int userLimit(int clusterLogins) {
-        return clusterLogins < Limits.LOGINS / 2 ? Limits.LOGINS_PER_FLEET : Limits.LOGINS_PER_USER;
+        int half = HeapScale.of(Limits.LOGINS) / 2;
+        return clusterLogins < half ? half : Limits.LOGINS_PER_USER;
     }
 
     /**

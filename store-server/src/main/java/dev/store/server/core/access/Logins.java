@@ -5,6 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
+import dev.store.raft.HeapScale;
 import dev.store.raft.Replica;
 import dev.store.raft.access.Credential;
 import dev.store.raft.access.Credentials;
@@ -140,10 +141,11 @@ public final class Logins {
         int limit = LoginEviction.userLimit(credentials.size());
         List<Long> evicted = LoginEviction.choose(
                 draft.logins(user), origin, limit, credentials::lastUsedMs, System.currentTimeMillis());
-        if (evicted.isEmpty() && credentials.size() >= Limits.LOGINS + Limits.TOKENS) {
+        if (evicted.isEmpty() && credentials.size() >= HeapScale.of(Limits.LOGINS) + Limits.TOKENS) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "logins: " + Limits.LOGINS + " active (expected: fewer; log out, or wait until some expire)");
+                    "logins: " + HeapScale.of(Limits.LOGINS)
+                            + " active (expected: fewer; log out, or wait until some expire)");
         }
         evicted.forEach(id -> draft.delete(key(user, id)));
     }

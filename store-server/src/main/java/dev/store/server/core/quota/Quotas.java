@@ -11,7 +11,6 @@ import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.ScopedKey;
-import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
 import dev.store.server.core.read.Reads;
 import io.grpc.Context;
@@ -23,7 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,13 +137,11 @@ public final class Quotas implements AppliedListener {
 
     /** The number of leases per namespace. Namespaces without leases are omitted. */
     Map<String, Long> leases() {
-        return replica.leases().stream().collect(Collectors.groupingBy(LeaseState::namespace, Collectors.counting()));
+        return replica.leaseCounts();
     }
 
     private long leases(String namespace) {
-        return replica.leases().stream()
-                .filter(lease -> lease.namespace().equals(namespace))
-                .count();
+        return leases().getOrDefault(namespace, 0L);
     }
 
     @Override

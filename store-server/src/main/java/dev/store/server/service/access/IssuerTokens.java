@@ -12,6 +12,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.api.text.TokenText;
+import dev.store.raft.HeapScale;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.Identity;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the provider's keys change, or users or roles change.
  */
 final class IssuerTokens implements Authorizer.Verifier {
-    private static final int CACHED_TOKENS = 10_000;
+    private static final int CACHED_TOKENS = HeapScale.of(20_000);
 
     private final List<Issuer> issuers;
     private final Supplier<AccessTable> table;

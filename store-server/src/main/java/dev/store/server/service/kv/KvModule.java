@@ -2,6 +2,7 @@ package dev.store.server.service.kv;
 
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
+import dev.store.raft.HeapScale;
 import dev.store.raft.Replica;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.memory.MemoryUse;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The server module for keys, leases and watches. */
 public final class KvModule implements ServerModule {
     /** The heap that the leader needs for one lease. */
-    private static final long LEASE_BYTES = 400;
+    private static final long LEASE_BYTES = 320;
 
     private volatile @Nullable Replica replica;
     private volatile @Nullable WatchService watch;
@@ -50,7 +51,11 @@ public final class KvModule implements ServerModule {
     @Override
     public List<MemoryUse> memory() {
         Replica open = replica;
-        return open == null ? List.of() : List.of(leases(() -> open.leases().size()));
+        return open == null
+                ? List.of()
+                : List.of(leases(() -> open.leaseCounts().values().stream()
+                        .mapToInt(Long::intValue)
+                        .sum()));
     }
 
     static MemoryUse leases(IntSupplier count) {
@@ -61,7 +66,7 @@ public final class KvModule implements ServerModule {
             // A member that is still being added has no keyspace yet.
             held = 0;
         }
-        return new MemoryUse("leases", held, Limits.LEASES * LEASE_BYTES);
+        return new MemoryUse("leases", held, HeapScale.of(Limits.LEASES) * LEASE_BYTES);
     }
 
     @Override

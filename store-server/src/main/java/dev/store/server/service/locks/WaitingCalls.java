@@ -3,6 +3,7 @@ package dev.store.server.service.locks;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.HeapScale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -24,10 +25,11 @@ final class WaitingCalls {
         if (stopped) {
             throw stopping();
         }
-        if (inFlight.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
+        if (inFlight.size() >= HeapScale.of(Limits.LOCK_WAITS_PER_MEMBER)) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "waiting calls: " + Limits.LOCK_WAITS_PER_MEMBER + " (expected: fewer on one member)");
+                    "waiting calls: " + HeapScale.of(Limits.LOCK_WAITS_PER_MEMBER)
+                            + " (expected: fewer on one member)");
         }
         inFlight.add(call);
         if (stopped) {

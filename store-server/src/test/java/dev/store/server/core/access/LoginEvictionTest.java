@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.raft.HeapScale;
 import dev.store.raft.v1.AccessLoginRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,10 +41,11 @@ class LoginEvictionTest {
 
     @Test
     void aFleetOnManyHostsEvictsNothingUntilItsLimit() {
-        while (logins.size() < Limits.LOGINS_PER_FLEET - 1) {
+        int limit = 1_000;
+        assertThat(LoginEviction.userLimit(20_000)).isGreaterThan(20_000);
+        while (logins.size() < limit - 1) {
             add("store.v1 host" + logins.size(), Long.MAX_VALUE);
         }
-        int limit = LoginEviction.userLimit(logins.size());
         assertThat(LoginEviction.choose(logins, JOB, limit, id -> 0, NOW)).isEmpty();
 
         add(JOB, Long.MAX_VALUE);
@@ -57,7 +59,8 @@ class LoginEvictionTest {
             add("store.v1 host" + logins.size(), Long.MAX_VALUE);
         }
 
-        assertThat(LoginEviction.choose(logins, JOB, LoginEviction.userLimit(Limits.LOGINS / 2), id -> 0, NOW))
+        assertThat(LoginEviction.choose(
+                        logins, JOB, LoginEviction.userLimit(HeapScale.of(Limits.LOGINS) / 2), id -> 0, NOW))
                 .containsExactly(0L);
     }
 

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.session;
 
-import dev.store.raft.lease.LeaseState;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
@@ -118,10 +117,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
         long term = context.replica().term();
         if (term != examinedTerm && context.replica().info().ready()) {
             examinedTerm = term;
-            context.replica().leases().stream()
-                    .map(LeaseState::namespace)
-                    .distinct()
-                    .forEach(this::markChanged);
+            context.replica().leaseCounts().keySet().forEach(this::markChanged);
         }
         long dueAtNanos = System.nanoTime() - (context.replica().isLeader() ? 0 : FOLLOWER_DELAY.toNanos());
         List<String> namespaces;

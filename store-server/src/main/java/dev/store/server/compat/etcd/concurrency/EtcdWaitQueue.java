@@ -12,6 +12,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.Caller;
+import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.request.Requests;
@@ -171,11 +172,11 @@ public final class EtcdWaitQueue {
 
     /** Registers a call that may wait; fails if too many calls are waiting. */
     void register(EtcdWaitingCall<?> call) {
-        if (waiting.size() >= Limits.LOCK_WAITS_PER_MEMBER) {
+        if (waiting.size() >= HeapScale.of(Limits.LOCK_WAITS_PER_MEMBER)) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
                     "waiting lock and election calls: " + waiting.size() + " (expected: fewer than "
-                            + Limits.LOCK_WAITS_PER_MEMBER + ")");
+                            + HeapScale.of(Limits.LOCK_WAITS_PER_MEMBER) + ")");
         }
         waiting.add(call);
         if (stopped) {

@@ -1,0 +1,28 @@
+package dev.store.raft;
+
+/** Scales the limits on counts, which are stated for the default heap of 512 MiB, to the heap of this process. */
+public final class HeapScale {
+    /** The highest factor, which keeps every scaled limit within an {@code int}. */
+    public static final int MAX_FACTOR = 1_000;
+
+    private static final long DEFAULT_HEAP_BYTES = 512L << 20;
+    private static final int FACTOR = factor(Runtime.getRuntime().maxMemory());
+
+    private HeapScale() {}
+
+    /** How many default heaps fit into this one; at least 1. */
+    public static int factor() {
+        return FACTOR;
+    }
+
+    static int factor(long heapBytes) {
+        // Some collectors report a little less than -Xmx.
+        long heaps = (heapBytes / (DEFAULT_HEAP_BYTES / 8) + 1) / 8;
+        return (int) Math.max(1, Math.min(MAX_FACTOR, heaps));
+    }
+
+    /** The limit for this heap, given the one for the default heap. */
+    public static int of(int defaultLimit) {
+        return Math.multiplyExact(defaultLimit, FACTOR);
+    }
+}
