@@ -16,7 +16,7 @@ public final class YoungGeneration {
     private static final int TOLERATED_PER_SECOND = 2;
 
     /** The collections above that rate that count as load. The warm-up of a node stays below this. */
-    private static final int MAX_EXCESS = 32;
+    private static final int MAX_EXCESS = 16;
 
     private static final long SMALL_EDEN_BYTES = 16 << 20;
 

@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul.request;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Instance;
@@ -37,6 +38,7 @@ public final class ServiceReads {
     private static final String NO_VERSION = " none ";
 
     private static final int CHECK_OVERHEAD_BYTES = 250;
+    private static final int MAX_SELECTED = 30_000;
 
     private ServiceReads() {}
 
@@ -171,6 +173,7 @@ public final class ServiceReads {
         return gather(request, read, permissions, wanted);
     }
 
+    /** Reads every instance of the namespace, which takes too long for an event loop. */
     private static CompletableFuture<Result> gather(
             ConsulRequest request,
             ReadOptions read,
@@ -181,13 +184,24 @@ public final class ServiceReads {
         return backend.awaitFresh(request, read)
                 .thenCompose(revision -> LargeHttpResponses.gather(
                         request.context(),
-                        () -> CompletableFuture.completedFuture(revision).thenApply(reached -> {
+                        () -> CompletableFuture.supplyAsync(() -> {
                             Result services = backend.find(
-                                    namespace, reached, backend.services().names(namespace), wanted);
+                                    namespace, revision, backend.services().names(namespace), wanted == null ? null : wanted.and(withinLimit(request)));
                             Result found = wanted == null ? withMembers(request, services) : services;
                             LargeHttpResponses.need(request.context(), found.estimatedBytes());
                             return found;
-                        })));
+                        }, request.context().blockingTaskExecutor())));
+    }
+
+    /** Counts the selected instances, which stay decoded, and fails before they take too much memory. */
+    private static Predicate<InstanceState> withinLimit(ConsulRequest request) {
+        AtomicInteger selected = new AtomicInteger();
+        return state -> {
+            long count = selected.incrementAndGet();
+            LargeHttpResponses.requireListable("instances", count, MAX_SELECTED);
+            LargeHttpResponses.need(request.context(), count * ConsulInstanceJson.OVERHEAD_BYTES);
+            return true;
+        };
     }
 
     /**
