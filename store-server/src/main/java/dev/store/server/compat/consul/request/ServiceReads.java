@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.request;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Instance;
@@ -25,6 +24,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -184,13 +184,18 @@ public final class ServiceReads {
         return backend.awaitFresh(request, read)
                 .thenCompose(revision -> LargeHttpResponses.gather(
                         request.context(),
-                        () -> CompletableFuture.supplyAsync(() -> {
-                            Result services = backend.find(
-                                    namespace, revision, backend.services().names(namespace), wanted == null ? null : wanted.and(withinLimit(request)));
-                            Result found = wanted == null ? withMembers(request, services) : services;
-                            LargeHttpResponses.need(request.context(), found.estimatedBytes());
-                            return found;
-                        }, request.context().blockingTaskExecutor())));
+                        () -> CompletableFuture.supplyAsync(
+                                () -> {
+                                    Result services = backend.find(
+                                            namespace,
+                                            revision,
+                                            backend.services().names(namespace),
+                                            wanted == null ? null : wanted.and(withinLimit(request)));
+                                    Result found = wanted == null ? withMembers(request, services) : services;
+                                    LargeHttpResponses.need(request.context(), found.estimatedBytes());
+                                    return found;
+                                },
+                                request.context().blockingTaskExecutor())));
     }
 
     /** Counts the selected instances, which stay decoded, and fails before they take too much memory. */

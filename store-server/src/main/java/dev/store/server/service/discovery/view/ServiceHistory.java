@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.v1.KnownService;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -34,19 +33,14 @@ public final class ServiceHistory {
         this.maxBytes = maxBytes;
     }
 
-    /** Keeps a version that another one replaces, or whose service was deleted. */
-    void add(String namespace, ServiceVersion replaced, List<LiveInstance> successors) {
-        long[] bytes = {VERSION_BYTES + 4L * replaced.instances().size()};
-        ServiceVersion.forEachDifference(replaced.instances(), successors, (old, now) -> {
-            bytes[0] += old == null ? 0 : old.sizeBytes() + nodeBytes(old);
-        });
-        keep(new Key(namespace, replaced.summary().getService(), replaced.revision()), new Kept(replaced, bytes[0]));
-    }
-
-    /** An old instance also holds the old state of its node, whose own history may be dropped first. */
-    private static long nodeBytes(LiveInstance old) {
-        LiveInstance node = old.details().node();
-        return node == null ? 0 : node.sizeBytes();
+    /**
+     * Keeps a version that another one replaces, or whose service was deleted.
+     *
+     * @param instanceBytes the memory of those instances that its successor does not have
+     */
+    void add(String namespace, ServiceVersion replaced, long instanceBytes) {
+        long bytes = VERSION_BYTES + 4L * replaced.instances().size() + instanceBytes;
+        keep(new Key(namespace, replaced.summary().getService(), replaced.revision()), new Kept(replaced, bytes));
     }
 
     private synchronized void keep(Key key, Kept kept) {

@@ -42,6 +42,7 @@ final class ServiceRecords {
     private boolean wasProtected;
     private long lastChange;
     private long instanceBytes;
+    private long replacedBytes;
 
     /**
      * Creates an empty set of records.
@@ -61,6 +62,11 @@ final class ServiceRecords {
     /** Estimates the heap usage. Changes of instances count from the next snapshot. */
     long sizeBytes() {
         return service == null && instances.length == 0 ? 0 : SIZE_BYTES + instanceBytes + name.length();
+    }
+
+    /** The memory of the instances that the last snapshot has replaced or removed. */
+    long replacedBytes() {
+        return replacedBytes;
     }
 
     void apply(RecordKind kind, ByteString key, @Nullable KeyRecord current, long revision, long atMs) {
@@ -124,6 +130,7 @@ final class ServiceRecords {
     @Nullable
     ServiceSnapshot snapshot(long revision, @Nullable ServiceSnapshot nodes) {
         beforeReload = NO_INSTANCES;
+        replacedBytes = 0;
         if (pending != null) {
             merge(pending.values(), revision, name.equals(Instances.NODES) ? null : nodes);
             pending = pending.isEmpty() ? null : pending;
@@ -159,8 +166,7 @@ final class ServiceRecords {
             size += block;
             LiveInstance built = records.build(revision, nodes, cache);
             if (index >= 0) {
-                count(instances[from++], -1);
-                instances[index].evict();
+                retire(instances[from++]);
             }
             if (built != null) {
                 merged[size++] = built;
@@ -174,6 +180,14 @@ final class ServiceRecords {
         System.arraycopy(instances, from, merged, size, instances.length - from);
         size += instances.length - from;
         instances = size == merged.length ? merged : Arrays.copyOf(merged, size);
+    }
+
+    private void retire(LiveInstance old) {
+        count(old, -1);
+        old.evict();
+        // An old instance also holds the old state of its node.
+        LiveInstance node = old.details().node();
+        replacedBytes += old.sizeBytes() + (node == null ? 0 : node.sizeBytes());
     }
 
     private void count(LiveInstance instance, int change) {

@@ -320,7 +320,7 @@ public final class ServiceView implements RecordView {
         heldBytes += service == null ? 0 : service.sizeBytes();
         ServiceSnapshot replaced = visible.get(name);
         if (replaced != null) {
-            history.add(namespace, replaced.version(), snapshot == null ? List.of() : snapshot.instances());
+            history.add(namespace, replaced.version(), service == null ? 0 : service.replacedBytes());
         }
         visible.set(name, snapshot, keys);
         if (snapshot == null) {

@@ -138,6 +138,18 @@ class ServiceViewTest {
     }
 
     @Test
+    void aTypicalInstanceIsSmallEnoughFor200000OnTheDefaultHeap() {
+        for (int i = 1; i <= 10; i++) {
+            Instance.Builder instance = instance("host-" + i);
+            instance.addTags("x".repeat(170 - instance.build().getSerializedSize()));
+            apply(instance.getNode(), stored(instance, i), i);
+        }
+
+        // Of the 1,065 bytes that each may use, the lease takes 320, and the heartbeat and registration 100.
+        assertThat(view.memory().heldBytes() / 10).isLessThan(645);
+    }
+
+    @Test
     void aReloadReusesUnchangedInstancesAndCountsTheSameMemory() {
         apply("a", stored(instance("a"), 1), 1);
         apply("b", stored(instance("b"), 2), 2);
