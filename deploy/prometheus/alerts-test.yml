@@ -361,6 +361,24 @@ tests:
             exp_annotations:
               summary: "the loss of one member would overflow the others"
               description: "The remaining members would refuse some clients. Add a member, or raise the limit that `store status` names."
+  - name: StoreExpiryPaused
+    interval: 1m
+    input_series:
+      - series: 'store_expiry_paused_seconds_total{job="store",instance="n1"}'
+        values: '0+10x120'
+      - series: 'store_expiry_paused_seconds_total{job="store",instance="n2"}'
+        values: '0+1x120'
+    alert_rule_test:
+      - eval_time: 60m
+        alertname: StoreExpiryPaused
+        exp_alerts:
+          - exp_labels:
+              instance: n1
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "n1 has paused the expiry of leases and instances"
+              description: "Members do not keep up with heartbeats. The log of the leader names the member."
   - name: StoreCertificateExpires
     interval: 1m
     input_series:

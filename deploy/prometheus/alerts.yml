@@ -102,6 +102,14 @@ groups:
         annotations:
           summary: "the loss of one member would overflow the others"
           description: "The remaining members would refuse some clients. Add a member, or raise the limit that `store status` names."
+      - alert: StoreExpiryPaused
+        expr: increase(store_expiry_paused_seconds_total[10m]) > 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has paused the expiry of leases and instances"
+          description: "Members do not keep up with heartbeats. The log of the leader names the member."
       - alert: StoreCertificateExpires
         expr: store_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 1h

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * The clock by which a leader counts TTLs. It stands still while Store itself keeps heartbeats from being served, which pauses all expiry (ADR 0050).
+ * The clock by which a leader counts TTLs. It stands still while Store itself keeps heartbeats from being served, which pauses all expiry (ADR 0038).
  *
  * <p>A pause is safe, because this clock never goes back and never runs faster than real time. Every argument of {@link LeaderLeaseKeeper}
  * needs only that a TTL on its clock lasts at least a TTL. The replicated lease clock is derived from this one, so a pause also

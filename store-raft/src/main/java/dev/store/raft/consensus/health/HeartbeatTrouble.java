@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides from the members' health reports whether Store keeps heartbeats from being served, so that the leader must pause expiry (ADR 0050).
+ * Decides from the members' health reports whether Store keeps heartbeats from being served, so that the leader must pause expiry (ADR 0038).
  *
  * <p>A delay of connected clients' heartbeats always counts. A backlog of new connections, or a refusal, is something that one
  * client can cause. It therefore counts only during a <em>recovery</em>, which no client can start: the time after the leader has changed or a

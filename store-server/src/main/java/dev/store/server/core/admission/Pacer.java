@@ -19,20 +19,28 @@ import java.util.function.BooleanSupplier;
 public final class Pacer {
     private static final long BLOCKED_NANOS = Duration.ofMillis(2).toNanos();
 
+    /** After a longer turn the portion is halved, and after a shorter one it grows. */
+    private static final long LONG_TURN_NANOS = Duration.ofMillis(25).toNanos();
+
     private final EventLoop loop;
-    private final int perTurn;
+    private final int minPerTurn;
+    private final int maxPerTurn;
     private final BooleanSupplier blocked;
 
     /** The waiting tasks of each source. Sources take turns, so that one with thousands of tasks delays no other. */
     private final Map<Object, Queue<Runnable>> waiting = new LinkedHashMap<>();
 
+    private int perTurn;
+    private long turnStartNanos;
     private int started;
     private boolean scheduled;
 
     /** @param blocked whether a later stage of the work has a backlog, so that nothing may start */
-    public Pacer(EventLoop loop, int perTurn, BooleanSupplier blocked) {
+    public Pacer(EventLoop loop, int minPerTurn, int maxPerTurn, BooleanSupplier blocked) {
         this.loop = loop;
-        this.perTurn = perTurn;
+        this.minPerTurn = minPerTurn;
+        this.maxPerTurn = maxPerTurn;
+        this.perTurn = minPerTurn;
         this.blocked = blocked;
     }
 
@@ -63,6 +71,7 @@ public final class Pacer {
     private void scheduleTurn() {
         if (!scheduled) {
             scheduled = true;
+            turnStartNanos = System.nanoTime();
             // Unlike a plain task, a task that another one schedules runs only after the loop has polled its sockets
             // again.
             var unused = loop.schedule(this::turn, blocked.getAsBoolean() ? BLOCKED_NANOS : 0, TimeUnit.NANOSECONDS);
@@ -72,6 +81,9 @@ public final class Pacer {
     private void turn() {
         scheduled = false;
         started = 0;
+        perTurn = System.nanoTime() - turnStartNanos > LONG_TURN_NANOS
+                ? Math.max(minPerTurn, perTurn / 2)
+                : Math.min(maxPerTurn, perTurn + minPerTurn);
         if (!waiting.isEmpty()) {
             scheduleTurn();
         }

@@ -9,10 +9,10 @@ import io.netty.util.AttributeKey;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A connection is <em>busy</em> while it has a call in flight. Ordinary work may keep {@code capacity} connections busy, and heartbeats
  * half of the reserve in addition. Over the capacity, each new connection closes those that have been idle longest. Their clients reconnect
  * when they have a call. So the rest of the reserve stays free for clients that come to be served, or to be told that the member is full.
+ *
+ * <p>Further heartbeats are served too, but their connections are <em>overflow</em>: the oldest is closed when a new connection finds no other
+ * room. So more applications than fit take turns, and keep their instances.
  */
 public final class Sockets {
     private static final AttributeKey<Usage> USAGE = AttributeKey.valueOf("store-socket-usage");
@@ -32,16 +35,27 @@ public final class Sockets {
     /** The files that are left to storage, members and health checks. */
     private static final int OTHER_FILES = 1_500;
 
+    private static final int CLOSE_MILLIS = 250;
+
     private final int capacity;
     private final int reserve;
+    private final int maxClosing;
     private final LongSupplier nanoClock;
 
     /** The connections without a call, the one that has been idle longest first. */
     @GuardedBy("this")
     private final Set<Usage> idle = new LinkedHashSet<>();
 
+    /** The connections with a call that do not count as busy, the oldest first. */
+    @GuardedBy("this")
+    private final Set<Usage> overflow = new LinkedHashSet<>();
+
     @GuardedBy("this")
     private int open;
+
+    /** The evicted connections that still hold a file. They do not count as open. */
+    @GuardedBy("this")
+    private int closing;
 
     @GuardedBy("this")
     private int busy;
@@ -50,7 +64,9 @@ public final class Sockets {
     private static final class Usage {
         final Channel connection;
         int calls;
-        long idleSinceNanos;
+        long sinceNanos;
+        boolean called;
+        boolean busy;
         boolean closed;
 
         Usage(Channel connection) {
@@ -62,6 +78,7 @@ public final class Sockets {
         long files = fileLimit - Math.min(OTHER_FILES, fileLimit / 2);
         this.capacity = (int) Math.min(wanted, files / 6 * 5);
         this.reserve = capacity / 5;
+        this.maxClosing = (int) (fileLimit - files) / 3;
         this.nanoClock = nanoClock;
     }
 
@@ -85,28 +102,54 @@ public final class Sockets {
 
     /** Counts a new connection, or returns false if it must be closed. Afterwards call either {@link #track} or {@link #abandon}. */
     public boolean tryOpen() {
-        List<Usage> evicted = new ArrayList<>(0);
+        List<Channel> evicted = new ArrayList<>(0);
         boolean room;
+        int graceMillis;
         synchronized (this) {
-            Iterator<Usage> oldest = idle.iterator();
             // Two for one, so that the number falls back to the capacity.
-            while (open >= capacity && evicted.size() < 2 && oldest.hasNext()) {
-                Usage usage = oldest.next();
-                if (nanoClock.getAsLong() - usage.idleSinceNanos < MIN_IDLE_NANOS) {
+            while (evicted.size() < 2) {
+                Usage usage = nextToEvict();
+                if (usage == null) {
                     break;
                 }
-                oldest.remove();
-                evicted.add(usage);
+                uncount(usage);
+                closing++;
+                evicted.add(usage.connection);
             }
-            room = open - evicted.size() < capacity + reserve;
+            room = open < capacity + reserve && closing < maxClosing;
             open += room ? 1 : 0;
+            graceMillis = closing < maxClosing / 4 ? CLOSE_MILLIS : 0;
         }
-        evicted.forEach(usage -> evict(usage.connection));
+        evicted.forEach(connection -> evict(connection, graceMillis));
         return room;
     }
 
-    private static void evict(Channel connection) {
+    @GuardedBy("this")
+    private @Nullable Usage nextToEvict() {
+        if (open < capacity) {
+            return null;
+        }
+        boolean full = open >= capacity + reserve;
+        // With the reserve used up, a client that has had its response makes room at once.
+        return idle.stream()
+                .limit(full ? reserve : 1)
+                .filter(usage -> (full && usage.called) || hadTime(usage))
+                .findFirst()
+                .or(() -> overflow.stream().findFirst().filter(usage -> full && hadTime(usage)))
+                .orElse(null);
+    }
+
+    private boolean hadTime(Usage usage) {
+        return nanoClock.getAsLong() - usage.sinceNanos >= MIN_IDLE_NANOS;
+    }
+
+    private static void evict(Channel connection, int graceMillis) {
+        // gRPC first sends GOAWAY, and would then wait for its client and for open streams.
         var unused = connection.close();
+        var unusedTimer = connection
+                .eventLoop()
+                .schedule(
+                        () -> connection.unsafe().close(connection.voidPromise()), graceMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Stops counting a connection that was closed before it was tracked. */
@@ -128,14 +171,24 @@ public final class Sockets {
     }
 
     private synchronized void closed(Usage usage) {
+        if (usage.closed) {
+            closing--;
+        } else {
+            uncount(usage);
+        }
+    }
+
+    @GuardedBy("this")
+    private void uncount(Usage usage) {
         usage.closed = true;
+        overflow.remove(usage);
         idle.remove(usage);
         open--;
     }
 
     private synchronized void markIdle(Usage usage) {
         if (!usage.closed) {
-            usage.idleSinceNanos = nanoClock.getAsLong();
+            usage.sinceNanos = nanoClock.getAsLong();
             idle.add(usage);
         }
     }
@@ -157,18 +210,24 @@ public final class Sockets {
     }
 
     private synchronized boolean tryBegin(Usage usage, WorkClass work) {
+        usage.called = true;
         // A connection that got in with a heartbeat is an admitted application, and may do everything.
-        if (usage.calls == 0) {
+        if (!usage.busy) {
             int limit =
                     switch (work) {
                         case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
                         case HEARTBEAT -> capacity + reserve / 2;
                         case CHANGE, SUBSCRIPTION -> capacity;
                     };
-            if (busy >= limit) {
+            if (busy < limit) {
+                busy++;
+                usage.busy = true;
+                overflow.remove(usage);
+            } else if (work != WorkClass.HEARTBEAT) {
                 return false;
+            } else if (!usage.closed && overflow.add(usage)) {
+                usage.sinceNanos = nanoClock.getAsLong();
             }
-            busy++;
             idle.remove(usage);
         }
         usage.calls++;
@@ -181,7 +240,9 @@ public final class Sockets {
         if (usage != null) {
             synchronized (this) {
                 if (--usage.calls == 0) {
-                    busy--;
+                    busy -= usage.busy ? 1 : 0;
+                    usage.busy = false;
+                    overflow.remove(usage);
                     markIdle(usage);
                 }
             }

@@ -34,7 +34,10 @@ final class CallAdmission implements ServerInterceptor {
     /** The calls of a connection that are entitled to a reserve. */
     private static final AttributeKey<ReserveShare> SHARE = AttributeKey.valueOf("store-reserve-share");
 
-    private static final int SUBSCRIPTIONS_PER_TURN = 64;
+    /** Far fewer than connections, which bring the heartbeats. */
+    private static final int MIN_SUBSCRIPTIONS_PER_TURN = 4;
+
+    private static final int MAX_SUBSCRIPTIONS_PER_TURN = 128;
 
     private final ConnectionRegistry connections;
     private final ConnectionLimit limit;
@@ -146,7 +149,8 @@ final class CallAdmission implements ServerInterceptor {
     private <Q, A> ServerCall.Listener<Q> pace(
             Channel connection, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Pacer pacer = pacers.computeIfAbsent(
-                connection.eventLoop(), loop -> new Pacer(loop, SUBSCRIPTIONS_PER_TURN, () -> false));
+                connection.eventLoop(),
+                loop -> new Pacer(loop, MIN_SUBSCRIPTIONS_PER_TURN, MAX_SUBSCRIPTIONS_PER_TURN, () -> false));
         if (pacer.tryStart()) {
             return next.startCall(call, headers);
         }

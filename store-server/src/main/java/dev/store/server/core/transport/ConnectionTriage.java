@@ -126,13 +126,15 @@ public final class ConnectionTriage {
             IoRegistration registration = acceptor.register(new NioSelectableChannelIoHandle<>(javaChannel()) {
                         @Override
                         protected void handle(SocketChannel socket, SelectionKey key) {
-                            over.trySuccess(true);
+                            if (trySort()) {
+                                over.trySuccess(true);
+                            }
                         }
                     })
                     .getNow();
             registration.submit(NioIoOps.READ);
             var timeout = acceptor.schedule(
-                    () -> over.trySuccess(true),
+                    () -> over.trySuccess(trySort()),
                     (counted ? SILENCE_TIMEOUT : UNCOUNTED_TIMEOUT).toMillis(),
                     TimeUnit.MILLISECONDS);
             uncountedSilent += counted ? 0 : 1;
@@ -140,7 +142,7 @@ public final class ConnectionTriage {
                 uncountedSilent -= counted ? 0 : 1;
                 timeout.cancel(false);
                 registration.cancel();
-                if (!trySort()) {
+                if (!over.getNow()) {
                     drop();
                 }
             });
@@ -161,9 +163,10 @@ public final class ConnectionTriage {
             } else if (count > 0 && counted) {
                 EventLoop loop = threads.eventLoops().next();
                 long sinceNanos = System.nanoTime();
-                loop.execute(
-                        () -> pacers.computeIfAbsent(loop, key -> new Pacer(loop, CONNECTIONS_PER_TURN, handshakesWait))
-                                .enqueue(this, () -> admit(loop, first, sinceNanos)));
+                loop.execute(() -> pacers.computeIfAbsent(
+                                loop,
+                                key -> new Pacer(loop, CONNECTIONS_PER_TURN, 2 * CONNECTIONS_PER_TURN, handshakesWait))
+                        .enqueue(this, () -> admit(loop, first, sinceNanos)));
             } else {
                 drop();
             }

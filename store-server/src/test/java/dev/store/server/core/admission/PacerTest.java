@@ -13,7 +13,7 @@ class PacerTest {
     void sourcesTakeTurnsAndACanceledTaskNeverRuns() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        Pacer pacer = new Pacer(channel.eventLoop(), 1, () -> false);
+        Pacer pacer = new Pacer(channel.eventLoop(), 1, 1, () -> false);
         List<String> ran = new ArrayList<>();
         Runnable canceled = () -> ran.add("canceled");
 

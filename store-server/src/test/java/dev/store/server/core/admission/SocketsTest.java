@@ -27,12 +27,16 @@ class SocketsTest {
         assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE))
                 .hasMessageContaining("connections in use: 10");
         sockets.begin(connect(), WorkClass.HEARTBEAT);
-        assertThat(sockets.tryOpen()).isFalse();
+        EmbeddedChannel silent = connect();
+        assertThat(surplus.isOpen()).isFalse();
+        assertThat(sockets.tryOpen())
+                .as("a new connection has time for its first call")
+                .isFalse();
 
         nanos += 1_000_000_000L;
         sockets.begin(connect(), WorkClass.ADMINISTRATION);
 
-        assertThat(surplus.isOpen()).isFalse();
+        assertThat(silent.isOpen()).isFalse();
         assertThat(sockets.size()).isEqualTo(12);
     }
 
@@ -40,5 +44,21 @@ class SocketsTest {
     void theFileLimitLowersTheCapacity() {
         assertThat(new Sockets(13_000, 20_000, () -> 0).capacity()).isEqualTo(13_000);
         assertThat(new Sockets(13_000, 1_024, () -> 0).capacity()).isBetween(400, 512);
+    }
+
+    @Test
+    void heartbeatsOverTheReserveTakeTurns() {
+        for (int i = 0; i < 11; i++) {
+            sockets.begin(connect(), WorkClass.HEARTBEAT);
+        }
+        EmbeddedChannel overflow = connect();
+        sockets.begin(overflow, WorkClass.HEARTBEAT);
+        assertThatThrownBy(() -> sockets.begin(overflow, WorkClass.SUBSCRIPTION))
+                .hasMessageContaining("connections in use");
+
+        nanos += 1_000_000_000L;
+        sockets.begin(connect(), WorkClass.HEARTBEAT);
+
+        assertThat(overflow.isOpen()).isFalse();
     }
 }
