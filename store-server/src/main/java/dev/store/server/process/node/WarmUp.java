@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WarmUp implements Runnable {
     /** With the launcher's JVM options, most libraries are compiled after 600 calls. A round makes several. */
-    static final int ROUNDS = 300;
+    private static final int ROUNDS = 300;
 
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -45,7 +45,10 @@ public final class WarmUp implements Runnable {
     private static final long BUSY_BYTES = 500_000;
 
     /** It is also busy if clients have written this many revisions since the warm-up began. */
-    static final int BUSY_REVISIONS = 100;
+    private static final int BUSY_REVISIONS = 100;
+
+    /** A warm-up that takes longer is short of CPU time, so from then on a single write of a client ends it. */
+    private static final Duration USUAL_DURATION = Duration.ofSeconds(8);
 
     private static final int MAX_FAILURES = 10;
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -67,6 +70,8 @@ public final class WarmUp implements Runnable {
 
     // Used only by the thread that runs the warm-up.
     private long firstRevision;
+    private long lastRevision;
+    private long startNanos;
     private int round;
 
     public WarmUp(ServerContext node, String ownPort, OpenCalls openCalls) {
@@ -80,6 +85,7 @@ public final class WarmUp implements Runnable {
     public void run() {
         try {
             if (awaitReady()) {
+                Thread.sleep(PAUSE_MS);
                 LOG.debug("warm-up done: rounds={}", run(ROUNDS));
             }
         } catch (IOException | RuntimeException e) {
@@ -90,9 +96,9 @@ public final class WarmUp implements Runnable {
     }
 
     /** Runs at least this many rounds, unless the node is busy or calls keep failing. Returns the number that succeeded. */
-    int run(int rounds) throws IOException, InterruptedException {
+    public int run(int rounds) throws IOException, InterruptedException {
+        startNanos = System.nanoTime();
         firstRevision = replica.info().revision();
-        Thread.sleep(PAUSE_MS);
         if (isBusy()) {
             return 0;
         }
@@ -114,8 +120,11 @@ public final class WarmUp implements Runnable {
     }
 
     private boolean isBusy() {
+        long previous = lastRevision;
+        lastRevision = replica.info().revision();
         return openCalls.memory().heldBytes() >= BUSY_BYTES
-                || replica.info().revision() - firstRevision >= BUSY_REVISIONS;
+                || lastRevision - firstRevision >= BUSY_REVISIONS
+                || (lastRevision != previous && System.nanoTime() - startNanos > USUAL_DURATION.toNanos());
     }
 
     private boolean awaitReady() throws InterruptedException {

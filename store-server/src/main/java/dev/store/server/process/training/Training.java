@@ -31,7 +31,7 @@ public final class Training {
 
     private Training() {}
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         CompletableFuture<Void> trained = new CompletableFuture<>();
         // The user who starts a server waits for this run, and no archive is better than a very long wait. On a busy
         // machine training needs more than a minute, but so does every start without an archive.
@@ -43,6 +43,7 @@ public final class Training {
         ServerMain.main(new String[] {"server", "--help"});
         TrainingCluster cluster = TrainingCluster.start(Path.of(args[0]));
         use(cluster.leader());
+        cluster.warmUp();
         use(cluster.restartFollower());
         System.out.println("trained");
         System.out.flush();

@@ -49,6 +49,11 @@ final class TrainingCluster {
         return cluster;
     }
 
+    /** Runs the beginning of a warm-up. */
+    void warmUp() throws IOException, InterruptedException {
+        nodes.get(0).warmUp().run(1);
+    }
+
     /** Restarts a follower, and returns its client endpoint. */
     String restartFollower() throws IOException {
         int follower = leads(nodes.get(0)) ? 1 : 0;
@@ -80,6 +85,7 @@ final class TrainingCluster {
         return Map.of(
                 "raft.election-timeout-min", "300ms",
                 "raft.election-timeout-max", "600ms",
+                "node.warm-up", "false",
                 "node.name", name(i),
                 "node.data", directory.resolve(name(i)).toString(),
                 "client.listen", clientEndpoint(i),
