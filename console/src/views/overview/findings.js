@@ -137,7 +137,7 @@ function memberState({ member, status }) {
         return [{ tone: "warning", title: `${name} is behind`, advice, command: "store member list" }];
     }
     if (member.reachable && member.role === "MEMBER_ROLE_LEARNER") {
-        const advice = "It has caught up, but does not vote until you promote it.";
+        const advice = "It serves clients as a read replica, and does not vote unless you promote it.";
         return [
             {
                 tone: "info",
