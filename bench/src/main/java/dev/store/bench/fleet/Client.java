@@ -6,7 +6,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import io.grpc.MethodDescriptor;
+import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,8 @@ final class Client implements Call.Factory {
     private final @Nullable String token;
     private final List<Member> members;
     private final double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1);
+    private final List<Connection> grpcConnections = new ArrayList<>();
+    private final List<Connection> httpConnections = new ArrayList<>();
     private Member current;
     private long revision;
     private @Nullable StoreException lastError;
@@ -110,13 +115,22 @@ final class Client implements Call.Factory {
         generator.count(error);
     }
 
-    /** Like the Java client, keeps its connections to other members, unless the generator is running out of files. */
-    private void makeRoom(Member wanted) {
-        if (generator.connections >= Generator.MAX_CONNECTIONS) {
-            members.stream()
-                    .filter(member -> member != wanted)
-                    .forEach(member -> disconnect(member, "the generator is short of files"));
+    /**
+     * Opens a connection. Like the Java client, this one keeps its connections to other members. When the generator runs short of
+     * files, it closes those without calls, and finally the others too.
+     */
+    private void connect(Connection connection, List<Connection> open, Member member, @Nullable SslContext tls) {
+        for (Connection other : List.copyOf(open)) {
+            if (generator.extraConnections >= generator.maxExtraConnections / (other.isIdle() ? 2 : 1)) {
+                other.close("the generator is short of files; raise ulimit -n");
+            }
         }
+        generator.extraConnections += open.isEmpty() ? 0 : 1;
+        open.add(connection);
+        connection.connect(address, member.number, tls, () -> {
+            open.remove(connection);
+            generator.extraConnections -= open.isEmpty() ? 0 : 1;
+        });
     }
 
     @Override
@@ -124,9 +138,8 @@ final class Client implements Call.Factory {
         Member member = pick();
         GrpcConnection connection = member.grpc;
         if (connection == null || !connection.acceptsCalls()) {
-            makeRoom(member);
             connection = new GrpcConnection(generator, token);
-            connection.connect(address, member.number, generator.grpcTls);
+            connect(connection, grpcConnections, member, generator.grpcTls);
             member.grpc = connection;
         }
         Consumer<StoreException> failure = error -> failed(member, error, onFailure);
@@ -190,9 +203,8 @@ final class Client implements Call.Factory {
     void attempt(HttpConnection.Request request, Consumer<Boolean> receiver, Consumer<StoreException> onFailure) {
         Member member = pick();
         if (member.http == null || !member.http.acceptsCalls()) {
-            makeRoom(member);
             member.http = new HttpConnection(generator, token);
-            member.http.connect(address, member.number, generator.httpTls);
+            connect(member.http, httpConnections, member, generator.httpTls);
         }
         HttpConnection connection = member.http;
         Runnable cancelTimeout =
@@ -261,21 +273,14 @@ final class Client implements Call.Factory {
         return connection != null && connection.isEstablished();
     }
 
-    private static void disconnect(Member member, String reason) {
-        if (member.grpc != null) {
-            member.grpc.close(reason);
-        }
-        if (member.http != null) {
-            member.http.close(reason);
-        }
-    }
-
     boolean isClosed() {
         return closed;
     }
 
     void close() {
         closed = true;
-        members.forEach(member -> disconnect(member, "the application has stopped"));
+        Stream.concat(grpcConnections.stream(), httpConnections.stream())
+                .toList()
+                .forEach(connection -> connection.close("the application has stopped"));
     }
 }

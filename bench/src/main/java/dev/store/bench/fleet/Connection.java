@@ -24,6 +24,7 @@ abstract class Connection {
     final Generator generator;
     private final List<Runnable> delayed = new ArrayList<>();
     private @Nullable Channel channel;
+    private Runnable release = () -> {};
     private boolean established;
     private boolean flushing;
     private boolean closed;
@@ -34,11 +35,13 @@ abstract class Connection {
 
     abstract void addHandlers(ChannelPipeline pipeline);
 
+    abstract boolean isIdle();
+
     /** Fails the calls in flight. */
     abstract void onClosed(StoreException cause);
 
-    final void connect(String source, int member, @Nullable SslContext tls) {
-        generator.connections++;
+    final void connect(String source, int member, @Nullable SslContext tls, Runnable onClose) {
+        release = onClose;
         ChannelFuture connecting = new Bootstrap()
                 .group(generator.loop)
                 .channel(NioSocketChannel.class)
@@ -109,7 +112,7 @@ abstract class Connection {
             return;
         }
         closed = true;
-        generator.connections--;
+        release.run();
         if (channel().isOpen()) {
             var unused = channel().close();
         }

@@ -115,8 +115,10 @@ public final class FleetOptions {
         requireRange("--warmup", warmUp, 0, MAX_SECONDS);
         requireRange("--timeout", timeout, 1, MAX_SECONDS);
         require(!sizes.isEmpty() && !systems.isEmpty(), "nothing to run (expected: a size and a system)");
-        int each = !heartbeatsOnly && systems.stream().anyMatch(FleetSystem::usesHttp) ? 2 : 1;
-        int connections = each * (Collections.max(sizes) + surplus);
+        int connections = systems.stream()
+                .mapToInt(system -> connections(system, Collections.max(sizes)))
+                .max()
+                .orElseThrow();
         require(
                 connections <= Generator.MAX_CONNECTIONS,
                 "connections: " + connections + " (expected: at most " + Generator.MAX_CONNECTIONS
@@ -130,6 +132,11 @@ public final class FleetOptions {
                     EtcdCluster.find().isPresent(),
                     "no etcd on the PATH; run bench/build-etcd, or add --systems store");
         }
+    }
+
+    /** The connections that a run needs at least. */
+    int connections(FleetSystem system, int size) {
+        return (system.usesHttp() && !heartbeatsOnly ? 2 : 1) * (size + surplus);
     }
 
     private static void requireRange(String option, int value, int min, int max) {

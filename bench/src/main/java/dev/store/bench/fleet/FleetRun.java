@@ -33,6 +33,7 @@ final class FleetRun implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Cluster cluster;
+    private final FleetSystem system;
     private final FleetOptions options;
     private final Consumer<String> progress;
     private final Generator generator;
@@ -52,6 +53,7 @@ final class FleetRun implements AutoCloseable {
             @Nullable String token,
             Consumer<String> progress) {
         this.cluster = cluster;
+        this.system = system;
         this.options = options;
         this.progress = progress;
         generator = new Generator(cluster.endpoints(), cluster.administrator().caBundle());
@@ -61,6 +63,9 @@ final class FleetRun implements AutoCloseable {
     }
 
     Map<Row, Double> run(int size) {
+        // A closed socket keeps its file until the next turn of the loop, so some files must stay free.
+        long spareFiles = Generator.MAX_CONNECTIONS - options.connections(system, size);
+        generator.run(() -> generator.maxExtraConnections = spareFiles * 3 / 4);
         publish(deadline());
         Await.sleep(Duration.ofSeconds(options.warmUp));
         long idleBytes = residentBytes();

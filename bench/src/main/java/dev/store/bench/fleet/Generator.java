@@ -42,7 +42,10 @@ final class Generator implements AutoCloseable {
     final @Nullable SslContext grpcTls;
     final @Nullable SslContext httpTls;
 
-    int connections;
+    /** The connections that applications hold beside their first, and the files that are left for those. */
+    int extraConnections;
+
+    long maxExtraConnections = MAX_CONNECTIONS;
     /** The size of all gRPC messages that have arrived. */
     long receivedBytes;
     /** The highest revision that any application has seen. */

@@ -84,6 +84,11 @@ final class GrpcConnection extends Connection {
         return (Http2ConnectionHandler) context().handler();
     }
 
+    @Override
+    boolean isIdle() {
+        return calls.isEmpty();
+    }
+
     boolean acceptsCalls() {
         return !goingAway && !isClosed();
     }

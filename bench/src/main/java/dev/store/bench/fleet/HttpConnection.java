@@ -31,6 +31,11 @@ final class HttpConnection extends Connection {
         this.token = token;
     }
 
+    @Override
+    boolean isIdle() {
+        return response.isDone();
+    }
+
     boolean acceptsCalls() {
         return response.isDone() && !isClosed();
     }
