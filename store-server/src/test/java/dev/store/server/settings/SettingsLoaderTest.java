@@ -113,7 +113,7 @@ public class SettingsLoaderTest {
                 .isEqualTo(new ClientSettings(
                         new Endpoint("127.0.0.1", 7400),
                         new Endpoint("127.0.0.1", 7400),
-                        10_000,
+                        ClientSettings.connectionsOfHeap(),
                         10_000,
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(10),

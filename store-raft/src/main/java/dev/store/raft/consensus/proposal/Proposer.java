@@ -150,7 +150,11 @@ public final class Proposer implements AutoCloseable {
                                 + limits.queueOperations() + " with " + limits.queueBytes()
                                 + "); nothing was proposed");
             }
-            queue.add(waiting);
+            if (command.hasRenewLeases()) {
+                queue.addFirst(waiting);
+            } else {
+                queue.add(waiting);
+            }
             queuedBytes += bytes;
             if (queue.size() >= wakeAt) {
                 wake();

@@ -25,11 +25,11 @@ public enum WorkClass {
     private static final Pattern HEARTBEAT_ROUTES =
             Pattern.compile("PUT /v1/(agent/check/(pass|warn|fail|update)|session/renew)/.*"
                     + "|PUT /eureka/(v2/)?apps/[^/]+/[^/]+/?" + "|POST /v3(beta)?/lease/keepalive"
-                    + "|POST /api/v1/[^/]+/(?i:heartbeat|update-?check|keep-?alive|renew-?lock)");
+                    + "|POST /api/v1/[^/]+/(heartbeat(-stream)?|update-check|keep-alive|renew-lock)");
     private static final Pattern ADMINISTRATION_ROUTES =
             Pattern.compile("GET /(health|metrics|(livez|readyz|startupz)(/.*)?|v1/status/.*)"
                     + "|PUT /v1/(agent/service/deregister|session/destroy)/.*|DELETE /eureka/.*"
-                    + "|POST /(v3|v3beta|api/v1)/(?i:maintenance|cluster|auth|access)/.*");
+                    + "|POST /(v3|v3beta|api/v1)/(maintenance|cluster|auth|access)/.*");
 
     /** The class of a public gRPC method, by its full name. */
     public static WorkClass ofMethod(String method) {

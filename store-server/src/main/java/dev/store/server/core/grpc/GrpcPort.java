@@ -31,6 +31,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -80,6 +81,9 @@ public final class GrpcPort {
      */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 512 << 10);
 
+    /** With Netty's default of 16, one connection could start tens of thousands of calls before any other is read. */
+    private static final int READS_PER_TURN = 2;
+
     private final NettyServerBuilder builder;
     private final Authorizer authorizer;
     /** The interceptors of public services. The last one runs first. */
@@ -128,6 +132,9 @@ public final class GrpcPort {
                 .directExecutor()
                 .fallbackHandlerRegistry(refused)
                 .withChildOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
+                .withChildOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_PER_TURN))
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 // A fixed window. To tune it, gRPC would answer almost every heartbeat with a ping.
                 .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
