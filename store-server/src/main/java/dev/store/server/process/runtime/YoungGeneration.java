@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  * early, while the heap holds little and the pause is short.
  */
 public final class YoungGeneration {
-    /** Collections at up to this rate cost about 1 % of a core. */
-    private static final int TOLERATED_PER_SECOND = 2;
+    /** Collections at up to this rate cost less than 1 % of a core. */
+    private static final int TOLERATED_PER_SECOND = 1;
 
     /** The collections above that rate that count as load. The warm-up of a node stays below this. */
     private static final int MAX_EXCESS = 16;
