@@ -106,7 +106,7 @@ public final class NodeProcess implements FatalHandler {
     private static void outOfMemory(OutOfMemoryError error) {
         halt(
                 ExitCode.OUT_OF_MEMORY,
-                "memory ran out (raise -Xmx and -XX:MaxDirectMemorySize in STORE_SERVER_JVM_OPTS, or the"
+                "memory ran out (raise STORE_HEAP_PERCENT, or -Xmx and -XX:MaxDirectMemorySize, or the"
                         + " thread limit if the error is about threads)",
                 error);
     }
