@@ -53,6 +53,8 @@ public enum Fault {
     BLOCK_RAFT_PORT(BlockedPortFaults::leaderRaftPort, Capability.NAMESPACES),
     /** Drops the packets to one of a follower's two ports. */
     BLOCK_FOLLOWER_PORT(BlockedPortFaults::followerPort, Capability.NAMESPACES),
+    /** Keeps a follower from forwarding heartbeats to the leader, for longer than a TTL. */
+    DELAY_HEARTBEATS(DelayedHeartbeatsFault::delay, Capability.NAMESPACES),
     /** Adds delay and jitter to all traffic between nodes. */
     SLOW_LINKS(ProxyFaults::slow, Capability.PROXIES),
     /** Limits the bandwidth of connections to the leader. */

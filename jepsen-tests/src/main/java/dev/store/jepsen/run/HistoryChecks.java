@@ -13,6 +13,7 @@ import dev.store.jepsen.checker.LockRetentionChecker;
 import dev.store.jepsen.checker.MajoritySyncChecker;
 import dev.store.jepsen.checker.MutualExclusionChecker;
 import dev.store.jepsen.checker.NumberReuseChecker;
+import dev.store.jepsen.checker.RegistryChecker;
 import dev.store.jepsen.checker.Restores;
 import dev.store.jepsen.checker.SetFullChecker;
 import dev.store.jepsen.checker.Verdict;
@@ -29,7 +30,7 @@ import java.util.List;
 /** Selects and runs the checkers for a history's workload. */
 public final class HistoryChecks {
     private static final Duration SEARCH = Duration.ofMinutes(2);
-    /** How late a lease may expire. Its TTL restarts after a leader change, and no lease expires without a quorum. */
+    /** How late a lease may expire: the longest pause of expiry. Its TTL also restarts after a leader change. */
     private static final Duration LATENESS = Duration.ofMinutes(2);
 
     private static final int PERMITS = 3;
@@ -61,7 +62,9 @@ public final class HistoryChecks {
                     }
                     case APPEND -> List.of(new ListAppendChecker().check(calls));
                     case BANK -> List.of(new BankChecker(BankWorkload.TOTAL).check(calls));
-                    case LEASE, REGISTRY -> List.of(new LeaseChecker(LATENESS).check(calls));
+                    case REGISTRY ->
+                        List.of(new LeaseChecker(LATENESS).check(calls), new RegistryChecker().check(calls));
+                    case LEASE -> List.of(new LeaseChecker(LATENESS).check(calls));
                     case LOCK ->
                         List.of(
                                 new FencingChecker().check(calls, Histories.timeline(history)),

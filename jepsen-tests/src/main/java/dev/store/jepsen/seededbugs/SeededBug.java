@@ -205,6 +205,17 @@ enum SeededBug {
                     "keyspace/apply/StoredView",
                     "? new RewoundRecords(reader, counting(new CurrentRecords(reader)), revision, meta.revision())",
                     "? new CurrentRecords(reader)")),
+    /** A subscriber that resumes from an older state of a service is taken to have the current one. */
+    RESUMED_WITHOUT_CHANGES(
+            WorkloadKind.REGISTRY,
+            FaultGroup.NONE,
+            server(
+                    "service/discovery/view/ServiceHistory",
+                    "if (current.checksum() == known.getChecksum()) {",
+                    "if (known.getChecksum() != 0) {")),
+    /** TTLs keep running while the members cannot serve heartbeats. */
+    EXPIRY_NOT_PAUSED(
+            WorkloadKind.REGISTRY, FaultGroup.HEARTBEATS, raft("lease/ExpiryClock", "pausedNanos += stopped;", "")),
     /** One in fifty messages to configuration subscribers is lost. */
     VERSION_LEFT_OUT(
             WorkloadKind.CONFIG,

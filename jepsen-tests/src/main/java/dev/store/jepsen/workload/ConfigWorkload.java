@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
 public final class ConfigWorkload extends AbstractWorkload {
     private static final int ENTRIES = 3;
     private static final int CLIENTS = 5;
-    private static final int SUBSCRIBERS = 6;
+    private static final int SUBSCRIBERS = 6 * ENTRIES;
 
     private final StableEndpoints endpoints;
     private final List<StoreClient> stores = new ArrayList<>();
@@ -47,8 +47,12 @@ public final class ConfigWorkload extends AbstractWorkload {
 
     @Override
     public void start() {
-        for (int i = 0; i < SUBSCRIBERS; i++) {
-            subscribers.add(new RecordingSubscriber(store(), name(i % ENTRIES)));
+        for (int client = 0; client < SUBSCRIBERS / ENTRIES; client++) {
+            // The subscriptions of a client share one stream.
+            StoreClient store = store();
+            for (int entry = 0; entry < ENTRIES; entry++) {
+                subscribers.add(new RecordingSubscriber(store, name(entry)));
+            }
         }
         super.start();
     }

@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * unhealthy.
  *
  * <p>The history records each instance as a lease, with its registration, last heartbeat and expiry. Other
- * registrations are cancelled while in flight, and must not leave an instance behind.
+ * registrations are cancelled while in flight, and must not leave an instance behind. A {@link HealthyFleet} and
+ * {@link ServiceSubscribers} run alongside.
  */
 public final class RegistryWorkload extends AbstractWorkload {
     private static final int CLIENTS = 16;
@@ -37,6 +38,8 @@ public final class RegistryWorkload extends AbstractWorkload {
 
     private final StableEndpoints endpoints;
     private final StoreClient[] stores = new StoreClient[STORES];
+    private final HealthyFleet healthy;
+    private final ServiceSubscribers subscribers;
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<RegisteredInstance> unwanted = new ConcurrentLinkedQueue<>();
     private final Queue<String> doubtful = new ConcurrentLinkedQueue<>();
@@ -47,6 +50,28 @@ public final class RegistryWorkload extends AbstractWorkload {
         this.endpoints = new StableEndpoints(nodes);
         for (int i = 0; i < STORES; i++) {
             stores[i] = endpoints.client().build();
+        }
+        healthy = new HealthyFleet(List.of(stores), recorder);
+        subscribers = new ServiceSubscribers(nodes, stores[0]);
+    }
+
+    @Override
+    public void prepare() {
+        healthy.register();
+    }
+
+    @Override
+    public void start() {
+        subscribers.start(random);
+        super.start();
+    }
+
+    @Override
+    public void close() {
+        try {
+            super.close();
+        } finally {
+            subscribers.stopChanges();
         }
     }
 
@@ -153,6 +178,8 @@ public final class RegistryWorkload extends AbstractWorkload {
 
     @Override
     public void finish() {
+        healthy.recordHealth();
+        subscribers.finish(new OperationRecorder(recorder));
         for (RegisteredInstance instance : unwanted) {
             Await.until(
                     Await.TIMEOUT, "a response to a deregistration", () -> Cancellations.resultOf(instance.deregister())
@@ -180,6 +207,7 @@ public final class RegistryWorkload extends AbstractWorkload {
     @Override
     public void disconnect() {
         try (endpoints) {
+            subscribers.disconnect();
             for (StoreClient store : stores) {
                 store.close();
             }

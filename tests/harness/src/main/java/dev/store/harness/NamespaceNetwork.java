@@ -167,6 +167,15 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
+    /** Drops the packets that a node sends to the client port of another. Without proxies, all nodes use the same port. */
+    public void blockCalls(Node from, Node to) {
+        String endpoint = to.memberClientEndpoint();
+        filter(
+                from,
+                "ingress",
+                PacketDropProgram.toPort(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1))));
+    }
+
     /** Stops dropping packets. */
     public void heal() {
         for (String node : List.copyOf(hosts.keySet())) {

@@ -3,6 +3,7 @@ package dev.store.harness;
 import dev.store.api.client.StoreClient;
 import dev.store.api.client.StoreClientBuilder;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,11 @@ public final class StableEndpoints implements AutoCloseable {
     /** A client builder with all the endpoints, and with TLS if the nodes use it. */
     public StoreClientBuilder client() {
         return TlsConfig.apply(tls, StoreClient.builder().endpoints(endpoints()));
+    }
+
+    /** Resets the connections to a random endpoint. */
+    public void reset(Random random) {
+        links.get(random.nextInt(links.size())).reset();
     }
 
     /** The endpoints in the format of {@code STORE_ENDPOINTS}. */
