@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.EntryStream;
 import dev.store.api.client.Keys;
 import dev.store.api.client.StoreClient;
+import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.HeartbeatOutcome;
+import dev.store.api.v1.HeartbeatRequest;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
@@ -25,8 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -136,12 +144,35 @@ class RollingUpgradeIT {
         long wanted = rounds(load) + ROUNDS_PER_STEP;
         await("round " + wanted + " of the load", () -> !load.isAlive() || rounds(load) >= wanted);
         assertThat(load.isAlive()).as(load.logTail()).isTrue();
+        cluster.nodes().forEach(node -> await("heartbeats through " + node, () -> servesHeartbeats(node)));
         long revision = cluster.leader().client().awaitStatus().getHeader().getRevision();
         cluster.nodes().forEach(node -> cluster.awaitRevision(node, revision, Await.TIMEOUT));
         assertThat(cluster.nodes().stream()
                         .map(node -> node.client().hash(revision).getHash())
                         .distinct())
                 .hasSize(1);
+    }
+
+    /** Sends several heartbeats, because a member forwards its first one differently. */
+    private static boolean servesHeartbeats(Node node) {
+        var discovery = DiscoveryGrpc.newBlockingStub(node.client().channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        discovery.register(RegisterRequest.newBuilder()
+                .setInstance(Instance.newBuilder()
+                        .setService("beats")
+                        .setNode("host")
+                        .setId("1")
+                        .setAddress("127.0.0.1")
+                        .setTtlMs(600_000))
+                .build());
+        HeartbeatRequest beat = HeartbeatRequest.newBuilder()
+                .addRefs(InstanceRef.newBuilder()
+                        .setService("beats")
+                        .setNode("host")
+                        .setId("1"))
+                .build();
+        return Stream.generate(() -> discovery.heartbeat(beat).getOutcomes(0))
+                .limit(5)
+                .allMatch(HeartbeatOutcome.HEARTBEAT_OUTCOME_ALIVE::equals);
     }
 
     /** Waits for a condition, and fails at once if a member exits. */
