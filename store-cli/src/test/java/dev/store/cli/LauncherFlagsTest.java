@@ -94,18 +94,21 @@ class LauncherFlagsTest {
                 StandardOpenOption.APPEND);
         String buffers = "-XX:MaxDirectMemorySize=704m";
 
+        assertThat(flags(Map.of("STORE_HEAP_PERCENT", "75", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=1g"), "server"))
+                .contains(SERIAL)
+                .anyMatch(line -> line.contains("no room for G1"));
         assertThat(flags(Map.of("STORE_HEAP_PERCENT", "50", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=8g"), "server"))
                 .contains(G1, buffers)
                 .doesNotContain(SERIAL, YOUNG, "-Xmn40m");
         assertThat(flags(Map.of("STORE_HEAP_PERCENT", "50", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=1g"), "server"))
                 .contains(SERIAL, YOUNG);
-        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx4g -XX:MaxGCPauseMillis=20"), "server"))
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=8g -Xmx4g -XX:MaxGCPauseMillis=20"), "server"))
                 .contains(G1, buffers)
                 .noneMatch(flag -> flag.contains("Pause"));
-        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx4g -XX:+UseZGC"), "server"))
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=8g -Xmx4g -XX:+UseZGC"), "server"))
                 .contains(buffers)
                 .doesNotContain(G1, SERIAL, YOUNG, "-Xmn40m");
-        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx4g " + SERIAL), "server"))
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=8g -Xmx4g " + SERIAL), "server"))
                 .contains("-Xmn40m")
                 .doesNotContain(G1);
     }
