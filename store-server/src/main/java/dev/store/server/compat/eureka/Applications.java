@@ -3,6 +3,7 @@ package dev.store.server.compat.eureka;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.core.http.LargeHttpResponses;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Applications {
     static final String NAMESPACE = "default";
 
-    private static final int MAX_LISTED = 40_000;
+    private static final int MAX_LISTED = 80_000;
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final Comparator<EurekaInstance> BY_AGE =
             Comparator.comparingLong(instance -> instance.state().getModRevision());
@@ -130,21 +132,29 @@ final class Applications {
     ObjectNode list(Predicate<EurekaInstance> wanted, long version) {
         List<EurekaInstance> instances = LargeHttpResponses.listable("instances", all().filter(wanted), MAX_LISTED)
                 .toList();
-        return list(instances.stream().map(EurekaInstance::json), hash(instances.stream()), version);
+        return list(
+                instances.stream()
+                        .map(instance -> new Listed(
+                                EurekaInstance.application(instance.instance().getService()), instance::json)),
+                hash(instances.stream()),
+                version);
     }
 
+    /** An instance in a list. Its document is built only while it is written, because it takes several kilobytes. */
+    record Listed(String application, Supplier<ObjectNode> document) {}
+
     /** Groups the documents of instances by application. */
-    static ObjectNode list(Stream<ObjectNode> instances, String hash, long version) {
-        Map<String, ArrayNode> applications = new TreeMap<>();
-        instances.forEach(instance -> applications
-                .computeIfAbsent(instance.path("app").asText(), name -> JSON.arrayNode())
-                .add(instance));
+    static ObjectNode list(Stream<Listed> instances, String hash, long version) {
+        Map<String, List<Listed>> applications =
+                instances.collect(Collectors.groupingBy(Listed::application, TreeMap::new, Collectors.toList()));
         ObjectNode json = JSON.objectNode();
         ArrayNode named = json.putObject("applications")
                 .put("versions__delta", Long.toString(version))
                 .put("apps__hashcode", hash)
                 .putArray("application");
-        applications.forEach((name, some) -> named.addObject().put("name", name).set("instance", some));
+        applications.forEach((name, some) -> named.addObject()
+                .put("name", name)
+                .set("instance", new ArrayNode(JSON, Lists.transform(some, listed -> listed.document.get()))));
         return json;
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -105,13 +106,19 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         applications.requireListable();
         return Applications.list(
                 Stream.concat(
-                        updates.values().stream()
-                                .map(change -> change.instance().json()),
-                        deletions.values().stream()
-                                .map(change -> change.instance().json(EurekaInstance.DELETED))),
+                        listed(updates, EurekaInstance::json),
+                        listed(deletions, instance -> instance.json(EurekaInstance.DELETED))),
                 Applications.hash(known.values().stream()
                         .flatMap(services -> Applications.instances(services).values().stream())),
                 deltaVersion);
+    }
+
+    private static Stream<Applications.Listed> listed(
+            Map<Key, Change> changes, Function<EurekaInstance, ObjectNode> render) {
+        return changes.entrySet().stream().map(entry -> {
+            Change change = entry.getValue();
+            return new Applications.Listed(entry.getKey().application, () -> render.apply(change.instance()));
+        });
     }
 
     @Override

@@ -9,7 +9,6 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
-import dev.store.raft.HeapScale;
 import dev.store.server.core.memory.ResponseMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,6 +30,9 @@ import java.util.stream.Stream;
 public final class LargeHttpResponses {
     /** Responses of at least this size are large. */
     public static final int BYTES = 64 << 10;
+
+    /** More instances than a released version could hold on the default heap, so limits above it refuse nothing that one served. */
+    public static final int LARGE_REGISTRY = 110_000;
 
     /** Shorter than the 10 s after which Armeria sends its own timeout response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
@@ -101,13 +103,23 @@ public final class LargeHttpResponses {
      * @param defaultMax the limit with the default heap
      */
     public static void requireListable(String unit, long count, int defaultMax) {
-        long max = (long) defaultMax * HeapScale.factor();
+        long max = scaled(defaultMax);
         if (count > max) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
                     unit + " in the response: more than " + max
                             + " (expected: at most that; query single services, or raise -Xmx)");
         }
+    }
+
+    /** Scales a limit from the default heap to a larger one, without rounding the factor down. */
+    static long scaled(int defaultMax) {
+        return defaultMax * Math.max(512, Runtime.getRuntime().maxMemory() >> 20) / 512;
+    }
+
+    /** The limit on a list that is drawn from this many instances. It applies only to a registry that fills much of the heap. */
+    public static int limitAmong(int instances, int defaultMax) {
+        return instances > scaled(LARGE_REGISTRY) ? defaultMax : Integer.MAX_VALUE;
     }
 
     /** Applies {@link #requireListable} to the elements of a stream as they pass. */

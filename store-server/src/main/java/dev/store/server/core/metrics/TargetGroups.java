@@ -23,12 +23,12 @@ import java.util.TreeMap;
  * instance serves its metrics. The default is its port named {@code metrics}, or else its first port.
  */
 final class TargetGroups {
-    private static final int MAX_BYTES = 60 << 20;
     private static final String META = "__meta_store_";
 
     private final String namespace;
     private final ByteArrayOutputStream text = new ByteArrayOutputStream();
     private final JsonGenerator json;
+    private int count;
 
     TargetGroups(String namespace) {
         this.namespace = namespace;
@@ -59,7 +59,7 @@ final class TargetGroups {
                 }
                 json.writeEndObject();
                 json.writeEndObject();
-                LargeHttpResponses.requireListable("bytes", text.size(), MAX_BYTES);
+                LargeHttpResponses.requireListable("targets", ++count, LargeHttpResponses.LARGE_REGISTRY);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

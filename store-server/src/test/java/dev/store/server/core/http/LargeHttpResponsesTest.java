@@ -3,7 +3,6 @@ package dev.store.server.core.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.raft.HeapScale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LargeHttpResponsesTest {
     @Test
     void aListFailsAsSoonAsItPassesItsLimit() {
-        int max = HeapScale.of(3);
+        int max = (int) LargeHttpResponses.scaled(3);
 
         assertThat(LargeHttpResponses.listable(
                         "nodes", Stream.generate(Object::new).limit(max), 3))

@@ -113,13 +113,16 @@ public final class CatalogRoutes {
         return Comparator.comparing(item -> !node.apply(item).equalsIgnoreCase(name));
     }
 
-    private static Stream<ObjectNode> listable(Stream<ObjectNode> objects) {
-        return LargeHttpResponses.listable("nodes and checks", objects, MAX_LISTED);
+    private static Stream<ObjectNode> listable(ServiceReads.Result found, Stream<ObjectNode> objects) {
+        return LargeHttpResponses.listable(
+                "nodes and checks",
+                objects,
+                LargeHttpResponses.limitAmong(found.instances().size(), MAX_LISTED));
     }
 
     private static ConsulResponse list(ServiceReads.Result found, long known, Supplier<Stream<ObjectNode>> objects) {
         return ConsulResponse.json(found.estimatedBytes(), () -> ConsulJson.array()
-                        .addAll(listable(objects.get()).toList()))
+                        .addAll(listable(found, objects.get()).toList()))
                 .withIndex(found.index(known));
     }
 
@@ -216,13 +219,16 @@ public final class CatalogRoutes {
 
     private static Stream<ObjectNode> checks(
             ConsulRequest request,
+            ServiceReads.Result found,
             Stream<CatalogNode> nodes,
             Stream<InstanceState> instances,
             Predicate<? super ObjectNode> wanted) {
-        return listable(Stream.concat(
-                                nodes.flatMap(node -> node.checks().stream()),
-                                instances.flatMap(state -> ConsulCheckJson.of(state).stream()))
-                        .filter(wanted))
+        return listable(
+                        found,
+                        Stream.concat(
+                                        nodes.flatMap(node -> node.checks().stream()),
+                                        instances.flatMap(state -> ConsulCheckJson.of(state).stream()))
+                                .filter(wanted))
                 .sorted(near(request, (JsonNode check) -> check.path("Node").asText())
                         .thenComparing(ConsulCheckJson.ORDER));
     }
@@ -236,7 +242,7 @@ public final class CatalogRoutes {
                         .thenApply(found -> list(
                                 found,
                                 known,
-                                () -> checks(request, Stream.of(), onWantedNodes(request, found), filter))));
+                                () -> checks(request, found, Stream.of(), onWantedNodes(request, found), filter))));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
@@ -248,7 +254,11 @@ public final class CatalogRoutes {
                         found,
                         known,
                         () -> checks(
-                                request, Stream.ofNullable(nodes(request, found).get(name)), on(name, found), filter)));
+                                request,
+                                found,
+                                Stream.ofNullable(nodes(request, found).get(name)),
+                                on(name, found),
+                                filter)));
     }
 
     private static CompletableFuture<ConsulResponse> checksInState(ConsulRequest request) {
@@ -265,6 +275,7 @@ public final class CatalogRoutes {
                         known,
                         () -> checks(
                                 request,
+                                found,
                                 nodes(request, found).values().stream()
                                         .filter(node -> node.matchesNodeMeta(request.params())),
                                 onWantedNodes(request, found),

@@ -190,7 +190,7 @@ public final class ServiceReads {
                                             namespace,
                                             revision,
                                             backend.services().names(namespace),
-                                            wanted == null ? null : wanted.and(withinLimit(request)));
+                                            wanted == null ? null : wanted.and(withinLimit(request, namespace)));
                                     Result found = wanted == null ? withMembers(request, services) : services;
                                     LargeHttpResponses.need(request.context(), found.estimatedBytes());
                                     return found;
@@ -199,11 +199,14 @@ public final class ServiceReads {
     }
 
     /** Counts the selected instances, which stay decoded, and fails before they take too much memory. */
-    private static Predicate<InstanceState> withinLimit(ConsulRequest request) {
+    private static Predicate<InstanceState> withinLimit(ConsulRequest request, String namespace) {
+        ConsulBackend backend = request.backend();
+        Result all = backend.find(namespace, 0, backend.services().names(namespace), null);
+        int max = LargeHttpResponses.limitAmong(all.instances.size(), MAX_SELECTED);
         AtomicInteger selected = new AtomicInteger();
         return state -> {
             long count = selected.incrementAndGet();
-            LargeHttpResponses.requireListable("instances", count, MAX_SELECTED);
+            LargeHttpResponses.requireListable("instances", count, max);
             LargeHttpResponses.need(request.context(), count * ConsulInstanceJson.OVERHEAD_BYTES);
             return true;
         };
