@@ -82,6 +82,22 @@ final class Client implements Call.Factory {
         return current;
     }
 
+    /**
+     * Without a spare file, stays on a connection that is in use. Closing it would end subscriptions that a real client keeps,
+     * and their return would delay the next heartbeats in turn.
+     */
+    private Member pickWithinFiles() {
+        Member wanted = pick();
+        if (generator.extraConnections < generator.maxExtraConnections
+                || (wanted.grpc != null && wanted.grpc.acceptsCalls())) {
+            return wanted;
+        }
+        return members.stream()
+                .filter(member -> member.grpc != null && member.grpc.acceptsCalls() && !member.grpc.isIdle())
+                .findFirst()
+                .orElse(wanted);
+    }
+
     /** The number of the member that the next call goes to. */
     int member() {
         return pick().number;
@@ -135,7 +151,7 @@ final class Client implements Call.Factory {
 
     @Override
     public MemberCall open(MethodDescriptor<?, ?> method, Call.Receiver receiver, Consumer<StoreException> onFailure) {
-        Member member = pick();
+        Member member = pickWithinFiles();
         GrpcConnection connection = member.grpc;
         if (connection == null || !connection.acceptsCalls()) {
             connection = new GrpcConnection(generator, token);

@@ -15,7 +15,7 @@ public final class OpenCalls {
     /** The measured memory of a stream with one watch, plus a margin. */
     static final int CALL_BYTES = 5_000;
 
-    /** The measured memory of a heartbeat stream. */
+    /** A heartbeat stream and a client's subscription stream together measure this much more than {@link #CALL_BYTES}. */
     static final int HEARTBEAT_BYTES = 2_500;
 
     /** This many calls are always allowed, however much memory is in use. */
