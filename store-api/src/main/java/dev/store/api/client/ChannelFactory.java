@@ -1,6 +1,7 @@
 package dev.store.api.client;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -18,7 +19,7 @@ final class ChannelFactory {
     private final long pingSeconds;
     private final ColdStart coldStart;
     private final @Nullable String serverName;
-    private final @Nullable AuthInterceptor authInterceptor;
+    private final @Nullable ClientInterceptor authInterceptor;
 
     ChannelFactory(ChannelCredentials credentials, long pingSeconds) {
         this(credentials, pingSeconds, ColdStart.OF_PROCESS);
@@ -39,7 +40,7 @@ final class ChannelFactory {
             long pingSeconds,
             ColdStart coldStart,
             @Nullable String serverName,
-            @Nullable AuthInterceptor authInterceptor) {
+            @Nullable ClientInterceptor authInterceptor) {
         this.credentials = credentials;
         this.pingSeconds = pingSeconds;
         this.coldStart = coldStart;
@@ -53,7 +54,7 @@ final class ChannelFactory {
 
     @Nullable
     String token() {
-        return authInterceptor == null ? null : authInterceptor.token();
+        return authInterceptor instanceof AuthInterceptor tokens ? tokens.token() : null;
     }
 
     ManagedChannel make(String address) {
