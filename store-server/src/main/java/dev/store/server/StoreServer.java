@@ -195,7 +195,13 @@ public final class StoreServer implements AutoCloseable {
                 System::nanoTime,
                 cause -> modules.forEach(module -> module.onLeaderLost(cause)));
         threads.every(Duration.ofMillis(250), "health", health::check);
-        threads.every(LoadMonitor.INTERVAL, "load", () -> replica.setClientLoad(load.check()));
+        threads.every(LoadMonitor.INTERVAL, "load", () -> {
+            if (feed.reached() < 0) {
+                // The heartbeats of instances wait until the views are loaded.
+                load.noteBacklog();
+            }
+            replica.setClientLoad(load.check());
+        });
         threads.every(settings.history().checkInterval(), "compaction", compaction::run);
         threads.every(Duration.ofSeconds(10), "connections", this::disconnectRemovedMembers);
         threads.every(Duration.ofSeconds(1), "cut off", leaderLoss);
