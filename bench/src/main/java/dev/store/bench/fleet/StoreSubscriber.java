@@ -22,9 +22,11 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Subscribes to services, their traffic policies and the configuration entry as Store's Java client does. */
@@ -192,6 +194,9 @@ final class StoreSubscriber implements Subscriber {
         /** Whether the current stream has carried an acknowledgement. */
         private boolean acknowledged;
 
+        private long ackDelayMillis;
+        private int streams;
+
         EntrySubscription(String id) {
             super(ConfigGrpc.getSubscribeMethod());
             this.id = id;
@@ -200,6 +205,7 @@ final class StoreSubscriber implements Subscriber {
         @Override
         MessageLite request() {
             acknowledged = false;
+            streams++;
             ConfigSubscription.Builder start = ConfigSubscription.newBuilder()
                     .setInstance(ConfigInstance.newBuilder().setId(id))
                     .addEntries(Profile.ENTRY)
@@ -215,6 +221,7 @@ final class StoreSubscriber implements Subscriber {
 
         @Override
         void receive(ByteString response) throws IOException {
+            ackDelayMillis = released ? 0 : Fields.number(response, ConfigSubscribeResponse.ACK_DELAY_MS_FIELD_NUMBER);
             ByteString changed = Fields.last(
                     Fields.last(response, ConfigSubscribeResponse.CHANGES_FIELD_NUMBER),
                     ConfigChange.ENTRY_FIELD_NUMBER);
@@ -236,9 +243,18 @@ final class StoreSubscriber implements Subscriber {
         private void acknowledge() {
             if (version > 0) {
                 acknowledged = true;
-                send(ConfigSubscribeRequest.newBuilder()
+                ConfigSubscribeRequest ack = ConfigSubscribeRequest.newBuilder()
                         .setAck(ConfigAck.newBuilder().setKey(Profile.ENTRY).setVersion(version))
-                        .build());
+                        .build();
+                int stream = streams;
+                client.after(
+                        Duration.ofNanos(
+                                ackDelayMillis * ThreadLocalRandom.current().nextLong(500_000, 1_000_000)),
+                        () -> {
+                            if (stream == streams) {
+                                send(ack);
+                            }
+                        });
             }
         }
     }

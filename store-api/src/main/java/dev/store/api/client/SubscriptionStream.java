@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse> {
     /** Commands within this time share a request. */
     private static final long LINGER_NANOS = 1_000_000L;
+
+    private static final int MAX_ACK_DELAY_MILLIS = 1_000;
     /** A request is larger only if it holds a single command. */
     private static final int REQUEST_BYTES = 32 * 1024;
     /** How long the client does without the method after a member has refused it. */
@@ -43,6 +46,13 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
     /** A flush is scheduled whenever this list is not empty. */
     @GuardedBy("this")
     private List<SubscriptionCommand> unsent = new ArrayList<>();
+
+    /** Whether that flush is due within the linger time. */
+    @GuardedBy("this")
+    private boolean urgent;
+
+    /** The delay of acknowledgements that the member has asked for. */
+    private volatile int ackDelayMillis;
 
     /** The token that authenticates the call; null without one, or if a login was still in flight. */
     @GuardedBy("this")
@@ -103,6 +113,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
     }
 
     void send(SubscriptionCommand command) {
+        int delayMillis = command.hasAck() && command.getAck().getFailure().isEmpty() ? ackDelayMillis : 0;
         synchronized (this) {
             if (ended) {
                 return;
@@ -111,11 +122,15 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
                 subscriptions.remove(command.getId());
             }
             unsent.add(command);
-            if (unsent.size() > 1) {
+            if (unsent.size() > 1 && (urgent || delayMillis > 0)) {
                 return;
             }
+            urgent = delayMillis == 0;
         }
-        client.timer().after(LINGER_NANOS, this::flush);
+        client.timer()
+                .after(
+                        LINGER_NANOS + delayMillis * ThreadLocalRandom.current().nextLong(500_000, 1_000_000),
+                        this::flush);
     }
 
     private void flush() {
@@ -124,7 +139,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
             commands = unsent;
             unsent = new ArrayList<>();
         }
-        if (closeIfUnused()) {
+        if (closeIfUnused() || commands.isEmpty()) {
             return;
         }
         OpenStream<SubscribeRequest, SubscribeResponse> open = call;
@@ -177,6 +192,10 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
                 closeIfUnused();
                 subscription.ended(error);
             } else if (subscription != null) {
+                if (update.hasConfig()) {
+                    ackDelayMillis = Math.max(
+                            0, Math.min(MAX_ACK_DELAY_MILLIS, update.getConfig().getAckDelayMs()));
+                }
                 subscription.received(update);
             }
         }

@@ -9,6 +9,7 @@ import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigSubscriber;
 import dev.store.api.configuration.ConfigVersion;
+import dev.store.api.configuration.Identity;
 import dev.store.api.discovery.ServiceListener;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
@@ -19,6 +20,7 @@ import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -263,6 +265,41 @@ class MultiplexedStreamTest {
                         .extracting(change -> change.getEntry().getVersion())
                         .containsExactly(2L, 3L, 4L);
             }
+        }
+    }
+
+    @Test
+    void delayedAcknowledgementsOfManySubscribersAllReachTheRolloutStatus() throws Exception {
+        int subscribers = 60;
+        publish("many", "entry", "version: 1");
+        try (SubscribeCall call = new SubscribeCall(access.as("root"));
+                StoreClient client = StoreClient.builder()
+                        .endpoints(cluster.node(0).clientEndpoint())
+                        .token(TestAccessControl.secret("root"))
+                        .build()) {
+            for (int i = 0; i < subscribers; i++) {
+                client.config()
+                        .follow()
+                        .group("many")
+                        .as(Identity.of("i" + i))
+                        .start(change -> {})
+                        .begun()
+                        .get();
+            }
+            call.send(command(1).setConfig(ConfigSubscription.newBuilder().addGroups("many")));
+            assertThat(call.of(1).take().getConfig().getAckDelayMs()).isPositive();
+
+            publish("many", "entry", "version: 2");
+
+            ConfigReceiptsRequest status = ConfigReceiptsRequest.newBuilder()
+                    .setKey(ConfigKey.newBuilder().setGroup("many").setName("entry"))
+                    .build();
+            TestCluster.await(
+                    "all acknowledgements",
+                    () -> ConfigGrpc.newBlockingStub(access.as("root")).receipts(status).getReceiptsList().stream()
+                                    .filter(receipt -> receipt.getRunningVersion() == 2)
+                                    .count()
+                            == subscribers);
         }
     }
 }

@@ -149,6 +149,7 @@ public final class ConfigDelivery extends Subscription {
         return ConfigSubscribeResponse.newBuilder()
                 .setHeader(context.headers().at(reached))
                 .setInStep(inStep)
+                .setAckDelayMs(context.subscriptions().ackDelayMillis())
                 .build()
                 .toByteString()
                 .concat(changes);

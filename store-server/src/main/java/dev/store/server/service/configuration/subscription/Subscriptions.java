@@ -124,8 +124,9 @@ public final class Subscriptions implements ConfigView.Listener {
                 .gauge("store_config_receipts", help, failed, "result", "failed");
     }
 
-    int size() {
-        return all.size();
+    /** The time that this member may need to reach all its subscribers: 0.2 ms for each, in steps of 10 ms. */
+    int ackDelayMillis() {
+        return Math.min(1_000, all.size() / 50 * 10);
     }
 
     /** Closes all streams when the node stops. */
