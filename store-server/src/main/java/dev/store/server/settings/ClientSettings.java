@@ -42,9 +42,9 @@ public record ClientSettings(
                     + " cluster.members, or else client.listen.");
     private static final Setting<Integer> MAX_CONNECTIONS = SECTION.setting(
             "max-connections",
-            SettingType.number(1, 1_000_000),
-            String.valueOf(DEFAULT_CONNECTIONS),
-            "Maximum number of client connections. On further connections, all calls but heartbeats and administration fail with OVERLOADED. The default grows by one for each 40 KiB of heap above 512 MiB.");
+            SettingType.number(0, 1_000_000),
+            "0",
+            "Maximum number of client connections. On further connections, all calls but heartbeats and administration fail with OVERLOADED. 0 means 13000, and one more for each 40 KiB of heap above 512 MiB.");
     private static final Setting<Integer> MAX_CALLS = SECTION.setting(
             "max-calls-per-connection",
             SettingType.number(1, 1_000_000),
@@ -71,7 +71,7 @@ public record ClientSettings(
         this(
                 values.get(LISTEN),
                 ClusterSettings.advertised(values, ADVERTISE, InitialMember::client, LISTEN),
-                values.isSet(MAX_CONNECTIONS) ? values.get(MAX_CONNECTIONS) : connectionsOfHeap(),
+                values.get(MAX_CONNECTIONS) > 0 ? values.get(MAX_CONNECTIONS) : connectionsOfHeap(),
                 values.get(MAX_CALLS),
                 values.get(KEEPALIVE_TIME),
                 values.get(KEEPALIVE_TIMEOUT),

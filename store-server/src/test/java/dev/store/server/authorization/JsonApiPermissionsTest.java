@@ -83,6 +83,10 @@ class JsonApiPermissionsTest extends OneNode {
         String request = JsonFormat.printer()
                 .print(SampleRequest.about(name, method.proto().getInputType()));
         try (var response = api.post(method.path(), request, as(caller))) {
+            if (response.status() == 200 && method.path().equals("subscriptions/subscribe")) {
+                // The stream reports a denied subscription in an event.
+                return !response.nextWith("/updates").toString().contains("PERMISSION_DENIED");
+            }
             // A failed login was not denied by the authorizer.
             return (response.status() != 401 && response.status() != 403)
                     || response.error().contains("user or password: wrong");

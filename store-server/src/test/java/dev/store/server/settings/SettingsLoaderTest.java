@@ -280,7 +280,7 @@ public class SettingsLoaderTest {
                   shutdown-timeout: soon
                 client:
                   listen: nowhere
-                  max-connections: 0
+                  max-connections: 1000001
                 snapshot:
                   log-bytes: 3
                 limits:
@@ -293,7 +293,7 @@ public class SettingsLoaderTest {
                         .isEqualTo(file + ":3: node.shutdown-timeout: \"soon\""
                                 + " (expected: a duration such as 250ms, 5s, 10m, 24h or 7d)"))
                 .anySatisfy(p -> assertThat(p).contains(":5: client.listen: \"nowhere\" (expected: host:port)"))
-                .anySatisfy(p -> assertThat(p).contains("client.max-connections: 0 (expected: 1 to 1000000)"))
+                .anySatisfy(p -> assertThat(p).contains("client.max-connections: 1000001 (expected: 0 to 1000000)"))
                 .anySatisfy(p -> assertThat(p).contains(":8: snapshot.log-bytes: 3 (expected: 1MiB to 64GiB)"))
                 .anySatisfy(p -> assertThat(p).contains(":10: limits.request-bytes: 1GiB (expected: 64KiB to 1536KiB)"))
                 .anySatisfy(p -> assertThat(p).contains("raft.election-timeout-max: 1s (expected: 1200ms to 2m)"))

@@ -37,7 +37,11 @@ public final class Sockets {
 
     private static final int CLOSE_MILLIS = 250;
 
-    private final int capacity;
+    /** This many busy HTTP connections come on top of the wanted number, so that they take no room from gRPC. */
+    private static final int HTTP_CONNECTIONS = 10_000;
+
+    private final int wanted;
+    private final long capacityOfFiles;
     private final int reserve;
     private final int maxClosing;
     private final LongSupplier nanoClock;
@@ -60,6 +64,9 @@ public final class Sockets {
     @GuardedBy("this")
     private int busy;
 
+    @GuardedBy("this")
+    private int busyWithHttp;
+
     /** The state of one connection. Guarded by the enclosing object. */
     private static final class Usage {
         final Channel connection;
@@ -67,6 +74,7 @@ public final class Sockets {
         long sinceNanos;
         boolean called;
         boolean busy;
+        boolean http;
         boolean closed;
 
         Usage(Channel connection) {
@@ -76,8 +84,9 @@ public final class Sockets {
 
     Sockets(int wanted, long fileLimit, LongSupplier nanoClock) {
         long files = fileLimit - Math.min(OTHER_FILES, fileLimit / 2);
-        this.capacity = (int) Math.min(wanted, files / 6 * 5);
-        this.reserve = capacity / 5;
+        this.wanted = wanted;
+        this.capacityOfFiles = files / 6 * 5;
+        this.reserve = (int) Math.min(wanted, capacityOfFiles) / 5;
         this.maxClosing = (int) (fileLimit - files) / 3;
         this.nanoClock = nanoClock;
     }
@@ -91,8 +100,8 @@ public final class Sockets {
     }
 
     /** The number of connections that ordinary work may keep busy. */
-    public int capacity() {
-        return capacity;
+    public synchronized int capacity() {
+        return (int) Math.min(capacityOfFiles, (long) wanted + Math.min(HTTP_CONNECTIONS, busyWithHttp));
     }
 
     /** The number of open client connections. */
@@ -116,7 +125,7 @@ public final class Sockets {
                 closing++;
                 evicted.add(usage.connection);
             }
-            room = open < capacity + reserve && closing < maxClosing;
+            room = open < capacity() + reserve && closing < maxClosing;
             open += room ? 1 : 0;
             graceMillis = closing < maxClosing / 4 ? CLOSE_MILLIS : 0;
         }
@@ -126,10 +135,10 @@ public final class Sockets {
 
     @GuardedBy("this")
     private @Nullable Usage nextToEvict() {
-        if (open < capacity) {
+        if (open < capacity()) {
             return null;
         }
-        boolean full = open >= capacity + reserve;
+        boolean full = open >= capacity() + reserve;
         // With the reserve used up, a client that has had its response makes room at once.
         return idle.stream()
                 .limit(full ? reserve : 1)
@@ -200,27 +209,38 @@ public final class Sockets {
      * @throws StoreException with {@code OVERLOADED} if too many other connections are busy
      */
     public void begin(@Nullable Channel connection, WorkClass work) {
+        begin(connection, work, false);
+    }
+
+    /** Like {@link #begin}, for an HTTP request. */
+    public void beginHttp(@Nullable Channel connection, WorkClass work) {
+        begin(connection, work, true);
+    }
+
+    private void begin(@Nullable Channel connection, WorkClass work, boolean http) {
         Usage usage = connection == null ? null : connection.attr(USAGE).get();
-        if (usage != null && !tryBegin(usage, work)) {
+        if (usage != null && !tryBegin(usage, work, http)) {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
-                    "connections in use: " + capacity
+                    "connections in use: " + capacity()
                             + " (expected: fewer on this member, or a larger heap and file limit)");
         }
     }
 
-    private synchronized boolean tryBegin(Usage usage, WorkClass work) {
+    private synchronized boolean tryBegin(Usage usage, WorkClass work, boolean http) {
         usage.called = true;
         // A connection that got in with a heartbeat is an admitted application, and may do everything.
         if (!usage.busy) {
             int limit =
                     switch (work) {
                         case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
-                        case HEARTBEAT -> capacity + reserve / 2;
-                        case CHANGE, SUBSCRIPTION -> capacity;
+                        case HEARTBEAT -> capacity() + reserve / 2;
+                        case CHANGE, SUBSCRIPTION -> capacity();
                     };
             if (busy < limit) {
                 busy++;
+                busyWithHttp += http ? 1 : 0;
+                usage.http = http;
                 usage.busy = true;
                 overflow.remove(usage);
             } else if (work != WorkClass.HEARTBEAT) {
@@ -241,6 +261,7 @@ public final class Sockets {
             synchronized (this) {
                 if (--usage.calls == 0) {
                     busy -= usage.busy ? 1 : 0;
+                    busyWithHttp -= usage.busy && usage.http ? 1 : 0;
                     usage.busy = false;
                     overflow.remove(usage);
                     markIdle(usage);

@@ -40,7 +40,7 @@ final class RequestAdmission {
                 throw new StoreException(
                         ErrorCode.OVERLOADED, "calls in flight: more than " + max + " (expected: at most " + max + ")");
             }
-            sockets.begin(connection, work);
+            sockets.beginHttp(connection, work);
         } catch (StoreException e) {
             count.decrementAndGet();
             if (work == WorkClass.HEARTBEAT) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits on connections. */
@@ -60,5 +62,20 @@ class SocketsTest {
         sockets.begin(connect(), WorkClass.HEARTBEAT);
 
         assertThat(overflow.isOpen()).isFalse();
+    }
+
+    @Test
+    void blockingQueriesTakeNoRoomFromGrpc() {
+        List<EmbeddedChannel> queries = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            queries.add(connect());
+            sockets.beginHttp(queries.get(i), WorkClass.CHANGE);
+            sockets.begin(connect(), WorkClass.SUBSCRIPTION);
+        }
+        assertThatThrownBy(() -> sockets.begin(connect(), WorkClass.CHANGE)).hasMessageContaining("in use: 20");
+
+        queries.forEach(sockets::end);
+
+        assertThat(sockets.capacity()).isEqualTo(10);
     }
 }

@@ -21,6 +21,7 @@ class YoungGenerationTest {
     void onlySustainedLoadEnlargesItAndOnlyOnce() {
         run(1, 10);
         run(600, 1);
+        run(60, 0);
         run(1, 10);
         assertThat(enlargements).isZero();
 
