@@ -8,6 +8,8 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -172,7 +174,24 @@ public final class Calls {
 
     /** Opens a stream to the preferred member. The stream has no deadline. */
     public <Q, R> Stream<Q> stream(MethodDescriptor<Q, R> method, StreamListener<R> listener) {
-        Endpoint endpoint = scope.context.endpoints().pick(null);
+        return stream(method, listener, new ArrayList<>());
+    }
+
+    /**
+     * Opens a stream that tries the members in turn. Full members are avoided like dead ones, so the preferred member can
+     * be a dead one again and again, although a full one would serve heartbeats.
+     *
+     * @param tried the addresses of earlier attempts, which this method updates; clear it after a response
+     */
+    public <Q, R> Stream<Q> stream(MethodDescriptor<Q, R> method, StreamListener<R> listener, List<String> tried) {
+        Endpoints endpoints = scope.context.endpoints();
+        if (tried.size() >= endpoints.size()) {
+            tried.clear();
+        }
+        Endpoint endpoint = endpoints.pickOther(endpoints.all().stream()
+                .filter(member -> tried.contains(member.address()))
+                .toList());
+        tried.add(endpoint.address());
         OpenStream<Q, R> stream = new OpenStream<>(endpoint, method, listener);
         stream.open();
         return stream;

@@ -73,6 +73,10 @@ final class HeartbeatSender {
     @GuardedBy("lock")
     private int failures;
 
+    /** The members that were tried since the last response. */
+    @GuardedBy("lock")
+    private final List<String> tried = new ArrayList<>();
+
     /** Jitter factor of the response timeout, so that the clients of a failed member do not all fail over at once. */
     @GuardedBy("lock")
     private double jitter = nextJitter();
@@ -175,17 +179,20 @@ final class HeartbeatSender {
         if (open == null) {
             Object token = new Object();
             streamToken = token;
-            open = calls.stream(DiscoveryGrpc.getHeartbeatStreamMethod(), new Calls.StreamListener<>() {
-                @Override
-                public void onMessage(HeartbeatResponse response) {
-                    onResponse(token, response);
-                }
+            open = calls.stream(
+                    DiscoveryGrpc.getHeartbeatStreamMethod(),
+                    new Calls.StreamListener<>() {
+                        @Override
+                        public void onMessage(HeartbeatResponse response) {
+                            onResponse(token, response);
+                        }
 
-                @Override
-                public void onEnd(@Nullable StoreException error) {
-                    ended(token);
-                }
-            });
+                        @Override
+                        public void onEnd(@Nullable StoreException error) {
+                            ended(token);
+                        }
+                    },
+                    tried);
             stream = open;
         }
         inFlight.add(new Sent(List.copyOf(instances), now));
@@ -200,6 +207,7 @@ final class HeartbeatSender {
                 return;
             }
             failures = 0;
+            tried.clear();
             for (int i = 0; i < sent.instances.size(); i++) {
                 if (response.getOutcomes(i) == HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN
                         && dueNanos.containsKey(sent.instances.get(i))) {

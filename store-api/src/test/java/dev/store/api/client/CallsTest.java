@@ -2,6 +2,7 @@ package dev.store.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.WatchRequest;
@@ -30,14 +31,7 @@ class CallsTest {
                 new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart(), null, new Recorder());
         ClientContext context = new ClientContext(new Endpoints(List.of("127.0.0.1:1"), channels, false), false, null);
         try (StoreClient client = new StoreClient(new CallScope(context, CallSettings.DEFAULT))) {
-            Calls.Stream<WatchRequest> stream =
-                    client.calls().stream(WatchGrpc.getWatchMethod(), new Calls.StreamListener<>() {
-                        @Override
-                        public void onMessage(WatchResponse message) {}
-
-                        @Override
-                        public void onEnd(@Nullable StoreException error) {}
-                    });
+            Calls.Stream<WatchRequest> stream = client.calls().stream(WatchGrpc.getWatchMethod(), ignoring());
             duringCancel = () -> {
                 stream.send(WatchRequest.getDefaultInstance());
                 stream.halfClose();
@@ -48,6 +42,34 @@ class CallsTest {
 
             assertThat(operations).containsExactly("send", "cancel");
         }
+    }
+
+    @Test
+    void aStreamThatTriesMembersInTurnAlsoReachesAFullOne() {
+        ChannelFactory channels =
+                new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart(), null, new Recorder());
+        Endpoints endpoints = new Endpoints(List.of("127.0.0.1:1", "127.0.0.1:2"), channels, false);
+        Endpoint full = endpoints.all().get(1);
+        List<String> tried = new ArrayList<>();
+        try (StoreClient client =
+                new StoreClient(new CallScope(new ClientContext(endpoints, false, null), CallSettings.DEFAULT))) {
+            for (int attempt = 0; attempt < 4; attempt++) {
+                full.failed(ErrorCode.OVERLOADED, full.channel());
+                client.calls().stream(WatchGrpc.getWatchMethod(), ignoring(), tried);
+            }
+
+            assertThat(tried).containsExactlyInAnyOrderElementsOf(endpoints.addresses());
+        }
+    }
+
+    private static Calls.StreamListener<WatchResponse> ignoring() {
+        return new Calls.StreamListener<>() {
+            @Override
+            public void onMessage(WatchResponse message) {}
+
+            @Override
+            public void onEnd(@Nullable StoreException error) {}
+        };
     }
 
     /** Records the operations on a call, and never connects. */

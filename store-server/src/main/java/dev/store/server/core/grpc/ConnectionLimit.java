@@ -68,7 +68,9 @@ final class ConnectionLimit extends ServerTransportFilter {
         Slot slot = call.get(SLOT);
         if (slot != null && !slot.admitted() && !work.isVital()) {
             throw new StoreException(
-                    ErrorCode.OVERLOADED, "connections: more than " + max + " (expected: at most " + max + ")");
+                    ErrorCode.OVERLOADED,
+                    "connections: more than " + max + " (expected: at most " + max
+                            + " on this member, or a larger client.max-connections)");
         }
     }
 }

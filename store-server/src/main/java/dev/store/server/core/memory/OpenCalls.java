@@ -62,7 +62,7 @@ public final class OpenCalls {
             throw new StoreException(
                     ErrorCode.OVERLOADED,
                     "calls and streams in flight: " + maxBytes / CALL_BYTES
-                            + " (expected: fewer on this member, or a larger -Xmx)");
+                            + ", or subscriptions that need as much memory (expected: fewer on this member, or a larger -Xmx)");
         }
         heldBytes += bytes;
     }
