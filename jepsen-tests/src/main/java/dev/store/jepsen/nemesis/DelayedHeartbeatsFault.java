@@ -18,12 +18,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * A fault that keeps a follower from calling the leader for longer than a TTL. The leader stays in office, so no election renews the
+ * A fault that keeps a follower from calling the leader for over two TTLs. The leader stays in office, so no election renews the
  * leases, and only the pause of expiry saves an instance whose client knows no other member. The pause must end with the fault.
  */
 final class DelayedHeartbeatsFault {
     private static final String SERVICE = "delayed";
     private static final Duration TTL = Duration.ofSeconds(15);
+    /** The follower first delays heartbeats, and after a few seconds refuses them. The refusals alone outlast a TTL. */
+    private static final Duration BLOCKED = Duration.ofSeconds(35);
+
     /** Well below the longest pause, so that a pause that outlasts its cause is detected. */
     private static final Duration EXPIRY_TIMEOUT = Duration.ofMinutes(1);
 
@@ -62,7 +65,7 @@ final class DelayedHeartbeatsFault {
         long before = network.dropped(follower);
         try {
             context.times().during(() -> network.blockCalls(follower, leader));
-            Await.sleep(FaultContext.LASTING);
+            Await.sleep(BLOCKED);
             long dropped = network.dropped(follower) - before;
             if (dropped == 0) {
                 throw new IneffectiveFaultException("0 packets dropped: the fault had no effect");

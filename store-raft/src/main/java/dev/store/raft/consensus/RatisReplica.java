@@ -201,12 +201,12 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        return core.progress().admit(false, () -> keepAlives.keepAlive(namespace, leaseIds));
+        return core.progress().admitKeepAlive(() -> keepAlives.keepAlive(namespace, leaseIds));
     }
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAliveSoon(String namespace, List<Long> leaseIds) {
-        return core.progress().admit(false, () -> keepAlives.keepAliveSoon(namespace, leaseIds));
+        return core.progress().admitKeepAlive(() -> keepAlives.keepAliveSoon(namespace, leaseIds));
     }
 
     private CompletableFuture<KeepAliveReply> renewAtLeader(String namespace, List<Long> leaseIds) {

@@ -8,24 +8,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Detects that the lease owners of a namespace are still finding their way back after a leader change. No member sees a client that is
+ * Detects that the lease owners of a namespace are still finding their way back after a leader change or the loss of a member.
+ * No member sees a client that is
  * in its backoff, or that waits for a member of an older version. But while some owners return late, others are likely to follow, so the leases
  * that this leader has not heard of yet do not expire.
  *
- * <p>The evidence and its effect stay within one namespace, and end {@link ExpiryClock#LONGEST_PAUSE} after the start of the term. All times are real.
+ * <p>The evidence and its effect stay within one namespace, and end {@link ExpiryClock#LONGEST_PAUSE} after that failover. All times are real.
  * Guarded by the keeper.
  */
 final class LateOwners {
     /** Longer than the longest backoff of the Java client. */
     private static final long QUIET_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private final long termStartNanos;
+    private final long failoverNanos;
 
-    /** The end of the wait, for each namespace that had a fleet at the start of the term. */
+    /** The end of the wait, for each namespace that had a fleet at the failover. */
     private final Map<String, Long> awaitedUntilNanos = new HashMap<>();
 
     LateOwners(Collection<LeaseState> inherited, long nowNanos) {
-        termStartNanos = nowNanos;
+        failoverNanos = nowNanos;
         inherited.stream()
                 .collect(Collectors.groupingBy(LeaseState::namespace, Collectors.counting()))
                 .forEach((namespace, leases) -> {
@@ -35,12 +36,12 @@ final class LateOwners {
                 });
     }
 
-    /** Records the first keepalive of an inherited lease. It is late after half of the TTL. */
+    /** Records the first keepalive of a lease since the failover. It is late after half of the TTL. */
     void returned(LeaseState lease, long nowNanos) {
-        if (nowNanos - termStartNanos > TimeUnit.MILLISECONDS.toNanos(lease.ttlMs()) / 2) {
+        if (nowNanos - failoverNanos > TimeUnit.MILLISECONDS.toNanos(lease.ttlMs()) / 2) {
             awaitedUntilNanos.replace(
                     lease.namespace(),
-                    Math.min(nowNanos + QUIET_NANOS, termStartNanos + ExpiryClock.LONGEST_PAUSE.toNanos()));
+                    Math.min(nowNanos + QUIET_NANOS, failoverNanos + ExpiryClock.LONGEST_PAUSE.toNanos()));
         }
     }
 

@@ -274,9 +274,17 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             cause = clock.hasAllowance() ? trouble : null;
         }
         if (cause == null && now() < awaitsOwnerUntilNanos) {
-            cause = "the clients of a namespace are still reconnecting after a leader change";
+            cause = "the clients of a namespace are still reconnecting after a failover";
         }
         return new ExpiryPause(cause, clock.paused());
+    }
+
+    @Override
+    public synchronized void memberLost() {
+        long now = now();
+        leases.values().forEach(lease -> lease.awaitOwner(now));
+        lateOwners =
+                new LateOwners(leases.values().stream().map(TimedLease::state).toList(), clock.realNanos());
     }
 
     @Override

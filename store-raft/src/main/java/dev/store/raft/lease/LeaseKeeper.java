@@ -84,6 +84,9 @@ public interface LeaseKeeper extends LeaseObserver {
      */
     ExpiryPause pauseFor(@Nullable String trouble);
 
+    /** Restarts the TTLs of leases that are kept alive, as an election does, because their owners may have used a member that is gone. */
+    void memberLost();
+
     /** The number of leases; 0 on a follower. */
     int size();
 

@@ -11,6 +11,7 @@ final class TimedLease {
             Comparator.<TimedLease>comparingLong(lease -> lease.turnNanos).thenComparingLong(lease -> lease.state.id());
 
     private static final long NO_EPOCH = -1;
+    private static final long LONGEST_GRACE_MS = 60_000;
 
     private LeaseState state;
     private long deadlineNanos;
@@ -29,11 +30,8 @@ final class TimedLease {
     // Changed only while the lease is not in the ordered set.
     long turnNanos;
 
-    /** Whether the lease is from an earlier term, and has had no keepalive in this one. */
+    /** Whether the lease has had no keepalive since the last election or the last loss of a member. */
     boolean unheard;
-
-    /** Whether the last two keepalives were more than half of the TTL apart. */
-    private boolean renewsSeldom;
 
     TimedLease(LeaseState state, long deadlineNanos, long nowNanos) {
         this.state = state;
@@ -88,9 +86,18 @@ final class TimedLease {
     }
 
     void renewedAt(long nanos) {
-        renewsSeldom = nanos - renewedNanos > MILLISECONDS.toNanos(state.ttlMs()) / 2;
+
         deadlineNanos = Math.max(deadlineNanos, nanos + MILLISECONDS.toNanos(state.ttlMs()));
         renewedNanos = Math.max(renewedNanos, nanos);
+    }
+
+    /** Gives an owner that sends keepalives time to find another member, but only once for each keepalive. */
+    void awaitOwner(long nowNanos) {
+        if (keptAlive() && !unheard) {
+            unheard = true;
+            long graceMs = Math.min(state.ttlMs(), LONGEST_GRACE_MS);
+            deadlineNanos = Math.max(deadlineNanos, nowNanos + MILLISECONDS.toNanos(graceMs));
+        }
     }
 
     /** Whether a keepalive is in flight, so that no expiry or checkpoint may be proposed. */
@@ -125,7 +132,6 @@ final class TimedLease {
         long ttlNanos = MILLISECONDS.toNanos(state.ttlMs());
         // Some owners, such as Spring Cloud Consul, renew after two thirds of the TTL. With a checkpoint they would not
         // get a full TTL from the next leader.
-        long silenceNanos = renewsSeldom ? ttlNanos / 4 * 3 : ttlNanos / 2;
-        return wanted ? renewedNanos + silenceNanos : Long.MAX_VALUE;
+        return wanted ? renewedNanos + ttlNanos / 4 * 3 : Long.MAX_VALUE;
     }
 }

@@ -84,6 +84,9 @@ final class TestLeases implements LeaseKeeper {
     }
 
     @Override
+    public void memberLost() {}
+
+    @Override
     public int size() {
         return 0;
     }

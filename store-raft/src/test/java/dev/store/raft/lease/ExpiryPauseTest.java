@@ -92,12 +92,38 @@ class ExpiryPauseTest {
     @Test
     void anOwnerThatRenewsAfterTwoThirdsOfTheTtlGetsNoCheckpoint() {
         keeper.lead(1, 0, List.of(new LeaseState(1, "fleet", 30_000, 0, 0, 1, true, 0, null)));
-        nowMs += 20_000;
+        nowMs += 1_000;
         renew(1);
         nowMs += 21_000;
         assertThat(keeper.due()).isEmpty();
         nowMs += 2_000;
         assertThat(keeper.due()).singleElement().matches(Command::hasCheckpointLeases);
+    }
+
+    @Test
+    void theLossOfAMemberRestartsATtlOnlyOnce() {
+        lead(1);
+        renew(1);
+        pass(4_000, null);
+
+        for (int i = 0; i < 10; i++) {
+            keeper.memberLost();
+            pass(3_000, null);
+        }
+
+        assertThat(expiredAtMs).containsEntry(1L, 4_000 + TTL_MS);
+    }
+
+    @Test
+    void lateOwnersAreAlsoAwaitedAfterTheLossOfAMember() {
+        lead(100);
+        LongStream.rangeClosed(1, 100).forEach(this::renew);
+        keeper.memberLost();
+        pass(9_000, null);
+        renew(1);
+        pass(20_000, null);
+
+        assertThat(expiredAtMs).containsEntry(100L, 19_000L).containsEntry(1_000L, TTL_MS);
     }
 
     /** Starts a term with leases in one namespace, and lease 1000 in another. */

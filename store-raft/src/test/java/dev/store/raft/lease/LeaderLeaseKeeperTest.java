@@ -98,7 +98,7 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 60_000);
         keepAlive(1);
-        pass(29_000);
+        pass(44_000);
         assertThat(applyDue()).isEmpty();
         pass(1_001);
         List<Command> due = applyDue();

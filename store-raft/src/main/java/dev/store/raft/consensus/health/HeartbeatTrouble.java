@@ -33,12 +33,17 @@ public final class HeartbeatTrouble {
     /** A shorter pause is only counted in the metrics. */
     private static final int REPORTED_AFTER_CHECKS = 3;
 
+    /** A refusal is reported for this many checks, which covers the time until the client tries again. */
+    static final int REFUSAL_CHECKS = 5;
+
     private final LeaseKeeper leases;
 
     /** This member's keepalive calls in flight, each with the check after which it was sent. */
     private final Map<Object, Long> calls = new ConcurrentHashMap<>();
 
     private volatile ClientLoad portLoad = ClientLoad.CLIENT_LOAD_UNSPECIFIED;
+
+    private volatile long refusesUntilCheck;
 
     // Written only by the replica's timer.
     private volatile long checks;
@@ -70,11 +75,16 @@ public final class HeartbeatTrouble {
         return call;
     }
 
+    /** Records that this member has refused a keepalive because it is cut off from the leader. No client can cause that. */
+    void noteCutOff() {
+        refusesUntilCheck = checks + REFUSAL_CHECKS;
+    }
+
     /** The load for this member's report. The wait for an election is no delay, because no TTL runs without a leader. */
     ClientLoad load(long term, String leader) {
         boolean stuck = isUnder(previous, term, leader)
                 && calls.values().stream().anyMatch(sent -> checks - Math.max(sent, leaderSinceCheck) >= 2);
-        return stuck ? ClientLoad.CLIENT_LOAD_DELAYED : portLoad;
+        return stuck || checks < refusesUntilCheck ? ClientLoad.CLIENT_LOAD_DELAYED : portLoad;
     }
 
     private static boolean isUnder(HealthReport report, long term, String leader) {
@@ -111,6 +121,9 @@ public final class HeartbeatTrouble {
         if ((elected || !present.containsAll(reporters)) && leases.size() >= LeaseKeeper.FLEET_LEASES) {
             recoveryUntilCheck = checks + RECOVERY_CHECKS;
             quietAtCheck = checks + QUIET_CHECKS;
+            if (!elected) {
+                leases.memberLost();
+            }
         }
         ledTerm = elected ? own.getTerm() : ledTerm;
         reporters = present;

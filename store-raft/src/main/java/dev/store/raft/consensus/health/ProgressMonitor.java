@@ -245,9 +245,22 @@ public final class ProgressMonitor {
      * @param needsDisk whether the request waits for this member to apply entries
      */
     public <T> CompletableFuture<T> admit(boolean needsDisk, Supplier<CompletableFuture<T>> request) {
-        StoreException refusal =
-                diagnosis.refusal(needsDisk) == null ? null : rediagnose().refusal(needsDisk);
+        StoreException refusal = refusal(needsDisk);
         return refusal == null ? request.get() : CompletableFuture.failedFuture(refusal);
+    }
+
+    /** Like {@link #admit}, for a keepalive. A refusal pauses expiry. */
+    public <T> CompletableFuture<T> admitKeepAlive(Supplier<CompletableFuture<T>> request) {
+        StoreException refusal = refusal(false);
+        if (refusal == null) {
+            return request.get();
+        }
+        heartbeats.noteCutOff();
+        return CompletableFuture.failedFuture(refusal);
+    }
+
+    private @Nullable StoreException refusal(boolean needsDisk) {
+        return diagnosis.refusal(needsDisk) == null ? null : rediagnose().refusal(needsDisk);
     }
 
     /**

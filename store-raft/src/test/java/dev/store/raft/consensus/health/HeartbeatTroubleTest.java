@@ -65,6 +65,17 @@ class HeartbeatTroubleTest {
         assertThat(trouble.load(term, "a")).isEqualTo(NORMAL);
     }
 
+    @Test
+    void aMemberThatIsCutOffReportsADelayWhileItRefusesKeepalives() {
+        elect(1);
+        trouble.noteCutOff();
+        pausesAfter(HeartbeatTrouble.REFUSAL_CHECKS - 1, NORMAL);
+        assertThat(trouble.load(term, "a")).isEqualTo(DELAYED);
+
+        pausesAfter(1, NORMAL);
+        assertThat(trouble.load(term, "a")).isEqualTo(NORMAL);
+    }
+
     private void elect(int leases) {
         keeper.lead(
                 ++term,
