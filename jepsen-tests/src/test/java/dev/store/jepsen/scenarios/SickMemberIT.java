@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.client.StoreClient;
+import dev.store.api.discovery.Health;
+import dev.store.api.discovery.ServiceInstance;
+import dev.store.api.discovery.ServiceQuery;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
@@ -12,6 +15,10 @@ import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.ClusterSpec;
 import dev.store.harness.Node;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +39,9 @@ class SickMemberIT {
             .endpoints(cluster.endpoints())
             .timeout(Duration.ofMinutes(2))
             .build();
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @AfterEach
     void heal() {
@@ -113,6 +123,41 @@ class SickMemberIT {
                 .transferLeadership(hung.name())
                 .handle((done, failure) -> failure == null)
                 .join());
+    }
+
+    @Test
+    void aConsulCheckStaysHealthyWhileItsMemberCannotRead() {
+        Node hung = cluster.followers().get(0);
+        assertThat(putAtAgent(
+                        hung,
+                        "service/register",
+                        "{\"Name\":\"web\",\"Check\":{\"TTL\":\"10s\",\"Status\":\"passing\"}}"))
+                .isEqualTo(200);
+        assertThat(putAtAgent(hung, "check/pass/service:web", "")).isEqualTo(200);
+        hung.shim().hangSyncs();
+        client.kv().put("key", "value").join();
+
+        Await.until(Await.TIMEOUT, "a stall of 13 s", () -> {
+            assertThat(putAtAgent(hung, "check/pass/service:web", "")).isNotEqualTo(200);
+            return reports(hung, "disk: a sync has not completed for (1[3-9]|[2-9]\\d) s.*");
+        });
+
+        assertThat(client.services()
+                        .resolve(ServiceQuery.of("web").every().linearizable())
+                        .join()
+                        .instances())
+                .extracting(ServiceInstance::health)
+                .containsExactly(Health.PASSING);
+    }
+
+    private int putAtAgent(Node node, String path, String body) {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + node.clientEndpoint() + "/v1/agent/" + path))
+                .PUT(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                .join()
+                .statusCode();
     }
 
     private static boolean reports(Node node, String problem) {

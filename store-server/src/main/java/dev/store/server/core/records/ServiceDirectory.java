@@ -1,6 +1,7 @@
 package dev.store.server.core.records;
 
 import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceRef;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -47,6 +48,11 @@ public interface ServiceDirectory {
     default List<ResolvedInstance> withCheck(String namespace, String check) {
         return scan(namespace, instance -> instance.getChecksList().stream()
                 .anyMatch(one -> one.getName().equals(check)));
+    }
+
+    /** The lease that a report for a check renews: its own, or else that of its instance; 0 if there is none. */
+    default long leaseOf(String namespace, InstanceRef instance, String check) {
+        return 0;
     }
 
     /** The names of the known services that equal this name if letter case is ignored. */

@@ -20,6 +20,7 @@ import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulResponse;
+import dev.store.server.compat.consul.request.ConsulPermissions;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
@@ -28,6 +29,7 @@ import dev.store.server.core.records.ResolvedInstance;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -184,8 +186,10 @@ final class AgentWrites {
 
     private CompletableFuture<ConsulResponse> report(ConsulRequest request, HealthStatus status) {
         String id = request.name("check ID");
-        return write(
+        return writeReport(
                 request,
+                id,
+                status,
                 registrar -> report(registrar, id, status, request.params().text("note")));
     }
 
@@ -196,10 +200,32 @@ final class AgentWrites {
             throw ConsulException.badRequest("Invalid check status: ''");
         }
         String id = request.name("check ID");
-        return write(request, registrar -> {
+        return writeReport(request, id, status, registrar -> {
             ConsulJson.requireKnown(body, UPDATE_FIELDS);
             return report(registrar, id, status, ConsulJson.text(body, "Output"));
         });
+    }
+
+    /** Runs the write of a report. If the read before it is slow or fails, the report still counts as a heartbeat. */
+    private static CompletableFuture<ConsulResponse> writeReport(
+            ConsulRequest request,
+            String id,
+            HealthStatus status,
+            Function<ConsulRegistrar, CompletableFuture<?>> write) {
+        CompletableFuture<ConsulPermissions> authorized = request.backend().requireSomeService(request);
+        CompletableFuture<Boolean> readInTime = new CompletableFuture<>();
+        var timer = request.context().eventLoop().schedule(() -> readInTime.complete(false), 1, TimeUnit.SECONDS);
+        var unused = authorized.thenAcceptBoth(readInTime, (permissions, inTime) -> {
+            timer.cancel(false);
+            if (!inTime && status != HealthStatus.HEALTH_STATUS_CRITICAL) {
+                request.backend().renewCheck(request, permissions, id);
+            }
+        });
+        return ConsulRegistrar.run(request, authorized, registrar -> {
+                    readInTime.complete(true);
+                    return write.apply(registrar);
+                })
+                .thenApply(done -> ConsulResponse.empty(200));
     }
 
     private CompletableFuture<?> report(ConsulRegistrar registrar, String id, HealthStatus status, String output) {

@@ -25,6 +25,7 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.lease.LeaseState;
 import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.SessionId;
+import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.core.auth.VisibleLeases;
 import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.http.AdapterCalls;
@@ -166,6 +167,22 @@ public final class ConsulBackend {
         return awaitFresh(request, ReadOptions.getDefaultInstance())
                 .thenApply(revision ->
                         new InstanceIdLookup(services, permissions, request.callerAddress(), revision, deregistered));
+    }
+
+    /**
+     * Renews the lease of a check that the caller may write, by this member's view, which may be stale. Unlike a linearizable read,
+     * this works while the member catches up, and pauses expiry if the member cannot reach the leader.
+     *
+     * @throws ConsulException if the view has no such check
+     */
+    public void renewCheck(ConsulRequest request, ConsulPermissions permissions, String check) {
+        InstanceIdLookup lookup = new InstanceIdLookup(services, permissions, request.callerAddress(), 0, deregistered);
+        ResolvedInstance owner = lookup.ownerOf(check);
+        long lease =
+                services.leaseOf(lookup.namespace(), Instances.ref(owner.registered()), StoredFields.checkName(check));
+        if (lease != 0 && lookup.mayWrite(owner)) {
+            var unused = context.replica().keepAliveSoon(lookup.namespace(), List.of(lease));
+        }
     }
 
     /** Whether all members support node records and per-check options. */

@@ -1,5 +1,6 @@
 package dev.store.server.service.discovery.view;
 
+import dev.store.api.v1.InstanceRef;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ResolvedService;
@@ -43,6 +44,15 @@ public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory
     @Override
     public List<ResolvedInstance> withCheck(String namespace, String check) {
         return find(namespace, InstanceIndex.By.CHECK, check);
+    }
+
+    @Override
+    public long leaseOf(String namespace, InstanceRef instance, String check) {
+        LiveInstance live = view.find(namespace, InstanceKey.of(instance));
+        if (live == null) {
+            return 0;
+        }
+        return live.checkLease(check) != 0 ? live.checkLease(check) : live.leaseId();
     }
 
     private List<ResolvedInstance> find(String namespace, InstanceIndex.By by, String name) {
