@@ -29,7 +29,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Heartbeats {
     private static final int ATTEMPTS = 3;
-    private static final long MIN_LINGERING_TTL_MS = 5_000;
 
     private final Replica replica;
     private final Records records;
@@ -111,7 +110,7 @@ public final class Heartbeats {
                 LiveInstance live = view.find(caller.namespace(), sign.key);
                 boolean own = live != null && live.belongsTo(sign.registration);
                 if (live != null && own && live.ephemeral() && live.leaseId() != 0) {
-                    mayLinger &= live.instance().getTtlMs() >= MIN_LINGERING_TTL_MS;
+                    mayLinger &= live.hasLongTtl();
                     leases.computeIfAbsent(live.leaseId(), id -> new ArrayList<>(1))
                             .add(index);
                 } else if (attempt == 1) {

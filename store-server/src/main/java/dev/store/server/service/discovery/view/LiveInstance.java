@@ -37,6 +37,9 @@ public final class LiveInstance {
     private static final int HAS_CHECKS = 8;
     private static final int HAS_HOST = 16;
     private static final int HAS_DEREGISTER_AFTER = 32;
+    private static final int LONG_TTL = 64;
+
+    private static final long LONG_TTL_MS = 5_000;
 
     private final InstanceKey key;
 
@@ -86,6 +89,7 @@ public final class LiveInstance {
             neverHealthy |= check.getNeverWell();
         }
         return (byte) ((instance.getTtlMs() > 0 ? EPHEMERAL : 0)
+                | (instance.getTtlMs() >= LONG_TTL_MS ? LONG_TTL : 0)
                 | (instance.getDraining() ? DRAINING : 0)
                 | (neverHealthy ? NEVER_HEALTHY : 0)
                 | (instance.getChecksCount() > 0 ? HAS_CHECKS : 0)
@@ -216,6 +220,11 @@ public final class LiveInstance {
 
     public boolean ephemeral() {
         return (flags & EPHEMERAL) != 0;
+    }
+
+    /** Whether its TTL is long enough for a heartbeat to wait for a batch. */
+    public boolean hasLongTtl() {
+        return (flags & LONG_TTL) != 0;
     }
 
     /** Whether it has checks other than its heartbeat. */
