@@ -26,12 +26,16 @@ public record Backoff(long firstNanos, long longestNanos) {
      * @param failures number of failures before the latest one; a negative number counts as 0
      */
     public long pauseNanos(int failures) {
-        long bound = Math.min(longestNanos, firstNanos << Math.min(MOST_DOUBLINGS, Math.max(0, failures)));
+        long bound = boundNanos(failures);
         return bound / 2 + ThreadLocalRandom.current().nextLong(bound / 2 + 1);
     }
 
     /** Returns the next delay; see {@link #pauseNanos}. */
     public Duration pause(int failures) {
         return Duration.ofNanos(pauseNanos(failures));
+    }
+
+    long boundNanos(int failures) {
+        return Math.min(longestNanos, firstNanos << Math.min(MOST_DOUBLINGS, Math.max(0, failures)));
     }
 }

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Assigns a client's subscriptions to shared streams. A client normally has only one of them. Thread-safe. */
 final class SubscriptionStreams {
-    private static final long FIRST_DELAY_NANOS = 50_000_000L;
-    private static final long LONGEST_DELAY_NANOS = 2_000_000_000L;
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
 
     private final ClientContext client;
     /** Differs between clients, so that they do not retry together. */
@@ -43,7 +42,6 @@ final class SubscriptionStreams {
     }
 
     Duration delay(int failures) {
-        long bound = Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.max(0, Math.min(failures, 10)));
-        return Duration.ofNanos((long) (bound * jitter));
+        return Duration.ofNanos((long) (BACKOFF.boundNanos(failures) * jitter));
     }
 }

@@ -35,6 +35,12 @@ final class HeartbeatSender {
     private static final int TIMEOUTS_PER_TTL = 9;
 
     /**
+     * After this many failures in a row, the trouble is not one member's, and the timeout is a third of the TTL. Otherwise each client
+     * would connect to every member of a cluster that is busy with their reconnects.
+     */
+    private static final int CLUSTER_FAILURES = 3;
+
+    /**
      * Caps the interval, so that an instance with a long TTL soon notices if a cluster restored from a backup does not
      * know it.
      */
@@ -262,7 +268,7 @@ final class HeartbeatSender {
     private long timeoutNanos() {
         long timeout = LONGEST_WAIT_MS;
         for (RegisteredInstance instance : dueNanos.keySet()) {
-            timeout = Math.min(timeout, instance.ttlMs() / TIMEOUTS_PER_TTL);
+            timeout = Math.min(timeout, instance.ttlMs() / (failures < CLUSTER_FAILURES ? TIMEOUTS_PER_TTL : 3));
         }
         return (long) (Math.max(timeout, MIN_TIMEOUT_MS) * jitter * 1_000_000);
     }
