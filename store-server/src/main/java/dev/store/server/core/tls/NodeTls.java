@@ -176,6 +176,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         protocols))
                 .sessionTimeout(SESSION_SECONDS)
+                .sessionCacheSize(TlsConnections.MAX_HANDSHAKES)
                 .build();
     }
 
@@ -192,9 +193,10 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 .execute(step)));
     }
 
-    /** Whether so many steps of clients' handshakes wait for a thread that further ones should not begin. */
+    /** Whether so many handshakes wait for a thread or for their clients that further ones should not begin. */
     public boolean handshakesWait() {
-        return handshakes.getQueue().size() > WAITING_STEPS_PER_THREAD * handshakes.getMaximumPoolSize();
+        return handshakes.getQueue().size() > WAITING_STEPS_PER_THREAD * handshakes.getMaximumPoolSize()
+                || connections.isNearlyFull();
     }
 
     /** Like {@link #serveGrpc}, for a connection of the HTTP port. */

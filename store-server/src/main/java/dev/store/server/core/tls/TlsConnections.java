@@ -25,11 +25,14 @@ import org.slf4j.LoggerFactory;
  * valid.
  *
  * <p>A handshake takes about 100 KB and a millisecond or two, and a client need not finish it. At the limit, the oldest
- * slow handshake is closed to admit a new one.
+ * slow handshake is closed to admit a new one. But while slow handshakes do complete, the clients are merely busy, and closing
+ * theirs would waste the work again and again. New connections then wait.
  */
 final class TlsConnections {
     static final int MAX_HANDSHAKES = 500;
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long SLOW_NANOS = TIMEOUT_NANOS / 4;
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(TlsConnections.class);
 
@@ -39,6 +42,7 @@ final class TlsConnections {
     private final Clock clock;
     private final Set<Open> established = ConcurrentHashMap.newKeySet();
 
+    private volatile long slowCompletedAt;
     // Guarded by this.
     private final Set<Open> handshakes = new LinkedHashSet<>();
     private long loggedAt;
@@ -54,6 +58,7 @@ final class TlsConnections {
         this.credentials = credentials;
         this.nanoTime = nanoTime;
         this.loggedAt = nanoTime.getAsLong() - QUIET_NANOS;
+        this.slowCompletedAt = nanoTime.getAsLong() - PROGRESS_NANOS;
     }
 
     private final class Open implements MemberTls.Connection {
@@ -71,6 +76,10 @@ final class TlsConnections {
         @Override
         public void established(SSLSession session) {
             ends(this);
+            long now = nanoTime.getAsLong();
+            if (now - begunAt >= SLOW_NANOS) {
+                slowCompletedAt = now;
+            }
             chain = chain(session);
             if (!chain.isEmpty()) {
                 member = isMember.test(chain);
@@ -123,6 +132,14 @@ final class TlsConnections {
         }
         handshakes.add(next);
         return gone;
+    }
+
+    /** Whether a client's handshake should wait instead of being refused. The last tenth is left to members and to the HTTP port. */
+    synchronized boolean isNearlyFull() {
+        long now = nanoTime.getAsLong();
+        return handshakes.size() >= MAX_HANDSHAKES / 10 * 9
+                && (now - slowCompletedAt < PROGRESS_NANOS
+                        || now - handshakes.iterator().next().begunAt < TIMEOUT_NANOS);
     }
 
     private synchronized void ends(Open handshake) {

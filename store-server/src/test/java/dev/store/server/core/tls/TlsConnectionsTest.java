@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,19 @@ class TlsConnectionsTest {
         fill();
         begin("next");
         assertThat(ended).containsExactly("next");
+    }
+
+    @Test
+    void newHandshakesWaitOnlyWhileSlowOnesComplete() throws GeneralSecurityException {
+        MemberTls.Connection first = fill();
+        assertThat(connections.isNearlyFull()).isTrue();
+        nanos.addAndGet(TlsConnections.TIMEOUT_NANOS);
+        assertThat(connections.isNearlyFull()).isFalse();
+
+        first.established(SSLContext.getDefault().createSSLEngine().getSession());
+        assertThat(connections.isNearlyFull()).isTrue();
+        nanos.addAndGet(3 * TlsConnections.TIMEOUT_NANOS);
+        assertThat(connections.isNearlyFull()).isFalse();
     }
 
     @Test
