@@ -61,6 +61,8 @@ final class Http2Connection implements Closeable {
         this.socket = socket;
         Http2 http2 = new Http2();
         BufferedSink sink = Okio.buffer(Okio.sink(socket.getOutputStream()));
+        // The writer would flush the preface, but the member looks for the settings in the first packet.
+        sink.writeUtf8("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
         this.writer = http2.newWriter(sink, true);
         this.reader = http2.newReader(Okio.buffer(Okio.source(socket.getInputStream())), true);
         this.frames = new Http2FrameHandler(writer);
@@ -91,7 +93,6 @@ final class Http2Connection implements Closeable {
     }
 
     private void sendPreface() throws IOException {
-        writer.connectionPreface();
         Settings settings = new Settings();
         settings.set(Settings.ENABLE_PUSH, 0, 0);
         settings.set(Settings.INITIAL_WINDOW_SIZE, 0, Http2FrameHandler.WINDOW);

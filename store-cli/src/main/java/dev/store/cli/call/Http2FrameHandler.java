@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles incoming HTTP/2 frames, and holds the state of the connection and of the call in flight. */
 final class Http2FrameHandler implements FrameReader.Handler {
-    /** The receive window in bytes, per stream and per connection. */
-    static final int WINDOW = 4 * 1024 * 1024;
+    /** The receive window in bytes, per stream and per connection. This exact value lets the connection pass waiting clients (ADR 0038). */
+    static final int WINDOW = 4 * 1024 * 1024 + 7403;
 
     private static final int HTTP2_DEFAULT_WINDOW = 65_535;
 

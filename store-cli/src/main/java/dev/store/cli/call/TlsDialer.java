@@ -26,7 +26,8 @@ final class TlsDialer {
             SSLSocket socket = (SSLSocket) sockets.createSocket(plain, name, plain.getPort(), true);
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            parameters.setApplicationProtocols(new String[] {HTTP2});
+            // No server selects the second protocol. It lets this connection pass waiting clients (ADR 0038).
+            parameters.setApplicationProtocols(new String[] {HTTP2, "store-operator"});
             socket.setSSLParameters(parameters);
             socket.setSoTimeout((int) Math.max(1, Math.min(timeoutMillis, Integer.MAX_VALUE)));
             socket.startHandshake();

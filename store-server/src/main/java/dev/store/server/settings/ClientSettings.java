@@ -44,7 +44,7 @@ public record ClientSettings(
             "max-connections",
             SettingType.number(0, 1_000_000),
             "0",
-            "Maximum number of client connections. On further connections, all calls but heartbeats and administration fail with OVERLOADED. 0 means 13000, and one more for each 40 KiB of heap above 512 MiB.");
+            "Maximum number of client connections. On further connections, all calls but heartbeats and administration fail with OVERLOADED. 0 means 13000, and one more for each 40 KiB of heap above 512 MiB; 15 % fewer with TLS.");
     private static final Setting<Integer> MAX_CALLS = SECTION.setting(
             "max-calls-per-connection",
             SettingType.number(1, 1_000_000),

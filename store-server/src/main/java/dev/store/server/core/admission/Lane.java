@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
- * The kind of a connection to the client port, which its first bytes announce. With TLS, a member offers an additional ALPN protocol that
+ * The kind of a connection to the client port, which its first bytes announce. With TLS, the caller offers an additional ALPN protocol that
  * no server selects. In plain text, it sets an unusual HTTP/2 window. Older versions ignore both.
  *
  * <p>The announcement decides only where a connection waits. It grants no permission.
@@ -20,7 +21,9 @@ public enum Lane {
     /** A member that forwards its clients' reads and writes. */
     FORWARDING(7401),
     /** A member's other calls: keepalives, health reports, elections and administration. */
-    CONTROL(7402);
+    CONTROL(7402),
+    /** A one-shot command of the command line, so that an operator reaches a member that is full. */
+    OPERATOR(7403);
 
     private static final AttributeKey<Lane> KEY = AttributeKey.valueOf("store-lane");
 
@@ -61,10 +64,10 @@ public enum Lane {
 
     /** The lane that the first bytes of a connection announce. */
     public static Lane of(byte[] first) {
-        if (CONTROL.isAnnouncedBy(first)) {
-            return CONTROL;
-        }
-        return FORWARDING.isAnnouncedBy(first) ? FORWARDING : CLIENT;
+        return Stream.of(CONTROL, FORWARDING, OPERATOR)
+                .filter(lane -> lane.isAnnouncedBy(first))
+                .findFirst()
+                .orElse(CLIENT);
     }
 
     /** Whether the first bytes of a connection start a TLS handshake. */

@@ -1,9 +1,11 @@
 package dev.store.server.core.admission;
 
+import dev.store.api.error.StoreException;
 import dev.store.raft.v1.ClientLoad;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,10 +22,16 @@ public final class LoadMonitor {
     /** An event loop delays heartbeats if it has not run a task after this many checks. */
     private static final int DELAYED_CHECKS = 4;
 
+    /** A refusal is a problem of the member for this many checks. */
+    private static final int REFUSAL_CHECKS = 40;
+
     /** The number of checks since each event loop last ran a probe. */
     private final Map<EventExecutor, AtomicInteger> loops = new ConcurrentHashMap<>();
 
     private final AtomicBoolean backlog = new AtomicBoolean();
+
+    private final AtomicInteger refusalChecksLeft = new AtomicInteger();
+    private volatile String refusal = "";
 
     // Used only by the checking thread.
     private long checks;
@@ -40,9 +48,21 @@ public final class LoadMonitor {
         backlog.set(true);
     }
 
+    /** Records that a call was refused because the member is full. */
+    public void noteRefusal(StoreException error) {
+        refusal = String.valueOf(error.getMessage());
+        refusalChecksLeft.set(REFUSAL_CHECKS);
+    }
+
+    /** The messages for {@code store status}. */
+    public List<String> problems() {
+        return refusalChecksLeft.get() == 0 ? List.of() : List.of("refuses clients: " + refusal);
+    }
+
     /** Probes the event loops, and returns the current load. */
     public ClientLoad check() {
         checks++;
+        refusalChecksLeft.updateAndGet(left -> Math.max(0, left - 1));
         loops.keySet().removeIf(EventExecutor::isShuttingDown);
         loops.forEach((loop, missed) -> {
             int late = missed.getAndIncrement();

@@ -4,7 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.AttributeKey;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -32,19 +37,27 @@ public final class Sockets {
     /** A new connection has this long to make its first call. */
     private static final long MIN_IDLE_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** A client whose heartbeat stream has timed out has this long to open the next one. */
+    private static final long HEARTBEAT_IDLE_NANOS = Duration.ofSeconds(3).toNanos();
+
     /** The files that are left to storage, members and health checks. */
     private static final int OTHER_FILES = 1_500;
 
     private static final int CLOSE_MILLIS = 250;
 
+    /** The first heartbeat usually follows a registration within this time. */
+    private static final int FIRST_HEARTBEAT_SECONDS = 10;
+
     /** This many busy HTTP connections come on top of the wanted number, so that they take no room from gRPC. */
     private static final int HTTP_CONNECTIONS = 10_000;
 
-    private final int wanted;
     private final long capacityOfFiles;
     private final int reserve;
     private final int maxClosing;
     private final LongSupplier nanoClock;
+
+    @GuardedBy("this")
+    private int wanted;
 
     /** The connections without a call, the one that has been idle longest first. */
     @GuardedBy("this")
@@ -73,6 +86,8 @@ public final class Sockets {
         int calls;
         long sinceNanos;
         boolean called;
+        boolean registered;
+        boolean sentHeartbeats;
         boolean busy;
         boolean http;
         boolean closed;
@@ -97,6 +112,11 @@ public final class Sockets {
                 ? unix.getMaxFileDescriptorCount()
                 : 0;
         return new Sockets(wanted, files > 0 ? files : Integer.MAX_VALUE, System::nanoTime);
+    }
+
+    /** Lowers the capacity, because a connection with TLS takes about 7 KB more. */
+    public synchronized void allowForTls() {
+        wanted = wanted / 13 * 11;
     }
 
     /** The number of connections that ordinary work may keep busy. */
@@ -142,19 +162,34 @@ public final class Sockets {
         // With the reserve used up, a client that has had its response makes room at once.
         return idle.stream()
                 .limit(full ? reserve : 1)
-                .filter(usage -> (full && usage.called) || hadTime(usage))
+                .filter(usage -> usage.sentHeartbeats
+                        ? hadTime(usage, HEARTBEAT_IDLE_NANOS)
+                        : (full && usage.called) || hadTime(usage, MIN_IDLE_NANOS))
                 .findFirst()
-                .or(() -> overflow.stream().findFirst().filter(usage -> full && hadTime(usage)))
+                .or(() -> overflow.stream().findFirst().filter(usage -> full && hadTime(usage, MIN_IDLE_NANOS)))
                 .orElse(null);
     }
 
-    private boolean hadTime(Usage usage) {
-        return nanoClock.getAsLong() - usage.sinceNanos >= MIN_IDLE_NANOS;
+    private boolean hadTime(Usage usage, long nanos) {
+        return nanoClock.getAsLong() - usage.sinceNanos >= nanos;
     }
 
     private static void evict(Channel connection, int graceMillis) {
-        // gRPC first sends GOAWAY, and would then wait for its client and for open streams.
-        var unused = connection.close();
+        // gRPC's own graceful close sets a timer, which would keep the closed connection in memory for 10 s.
+        connection.eventLoop().execute(() -> {
+            ChannelHandlerContext context = connection.pipeline().context(GrpcHttp2ConnectionHandler.class);
+            if (context != null && context.handler() instanceof Http2ConnectionHandler grpc) {
+                var unused = grpc.goAway(
+                        context,
+                        grpc.connection().remote().lastStreamCreated(),
+                        Http2Error.NO_ERROR.code(),
+                        Unpooled.EMPTY_BUFFER,
+                        context.newPromise());
+                context.flush();
+            } else {
+                var unused = connection.close();
+            }
+        });
         var unusedTimer = connection
                 .eventLoop()
                 .schedule(
@@ -229,6 +264,7 @@ public final class Sockets {
 
     private synchronized boolean tryBegin(Usage usage, WorkClass work, boolean http) {
         usage.called = true;
+        usage.sentHeartbeats |= work == WorkClass.HEARTBEAT && !http;
         // A connection that got in with a heartbeat is an admitted application, and may do everything.
         if (!usage.busy) {
             int limit =
@@ -252,6 +288,21 @@ public final class Sockets {
         }
         usage.calls++;
         return true;
+    }
+
+    /**
+     * Keeps a connection busy from its first registration, which must be in flight, until its heartbeats begin. Otherwise the member would register far
+     * more applications than it has room for.
+     */
+    public synchronized void reserveForHeartbeats(Channel connection) {
+        Usage usage = connection.attr(USAGE).get();
+        if (usage != null && !usage.registered) {
+            usage.registered = true;
+            usage.calls++;
+            var timer = connection.eventLoop().schedule(() -> {}, FIRST_HEARTBEAT_SECONDS, TimeUnit.SECONDS);
+            timer.addListener(over -> end(connection));
+            connection.closeFuture().addListener(closed -> timer.cancel(false));
+        }
     }
 
     /** Ends a call that {@link #begin} has admitted. */

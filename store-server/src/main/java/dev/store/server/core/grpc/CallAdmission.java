@@ -21,6 +21,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -33,6 +34,9 @@ final class CallAdmission implements ServerInterceptor {
 
     /** The calls of a connection that are entitled to a reserve. */
     private static final AttributeKey<ReserveShare> SHARE = AttributeKey.valueOf("store-reserve-share");
+
+    /** The methods after which a client sends heartbeats. */
+    private static final Set<String> REGISTRATIONS = Set.of("Register", "Grant", "LeaseGrant");
 
     /** Far fewer than connections, which bring the heartbeats. */
     private static final int MIN_SUBSCRIPTIONS_PER_TURN = 4;
@@ -97,15 +101,21 @@ final class CallAdmission implements ServerInterceptor {
             throw new StoreException(ErrorCode.UNIMPLEMENTED, "this connection is for calls between members");
         }
         WorkClass work = classify(call.getMethodDescriptor(), headers, connection == null);
-        limit.admit(call.getAttributes(), work);
         Runnable release;
         try {
+            limit.admit(call.getAttributes(), work);
             release = acquire(connection, work);
         } catch (StoreException e) {
-            if (work == WorkClass.HEARTBEAT) {
+            load.noteRefusal(e);
+            // A connection that has used up its share is refused for its own behavior, which must not pause expiry.
+            if (work == WorkClass.HEARTBEAT && ReserveShare.of(connection, work).get() < ReserveShare.CALLS) {
                 load.noteBacklog();
             }
             throw e;
+        }
+        if (connection != null
+                && REGISTRATIONS.contains(call.getMethodDescriptor().getBareMethodName())) {
+            sockets.reserveForHeartbeats(connection);
         }
         // Unary calls are not paced, so that requests for a lock keep their order.
         boolean paced = work == WorkClass.SUBSCRIPTION

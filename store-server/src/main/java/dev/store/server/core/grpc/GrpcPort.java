@@ -96,6 +96,7 @@ public final class GrpcPort {
     private final CallMetrics metrics = new CallMetrics();
     private final FailureInterceptor failures = new FailureInterceptor(metrics);
     private final Sockets sockets;
+    private final boolean limitFollowsHeap;
     private final LoadMonitor load = new LoadMonitor();
     private final CallAdmission admission;
     private final ConnectionRegistry open = new ConnectionRegistry();
@@ -118,9 +119,10 @@ public final class GrpcPort {
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
         int byHeap = ClientSettings.connectionsOfHeap();
         sockets = Sockets.withinFileLimit(Math.max(byHeap, settings.maxConnections()));
+        limitFollowsHeap = settings.maxConnections() == byHeap;
         // With the default limit, idle connections are closed to make room, and must not hold a slot.
-        ConnectionLimit connections = new ConnectionLimit(
-                settings.maxConnections() == byHeap ? Integer.MAX_VALUE : settings.maxConnections());
+        ConnectionLimit connections =
+                new ConnectionLimit(limitFollowsHeap ? Integer.MAX_VALUE : settings.maxConnections());
         admission = new CallAdmission(open, connections, sockets, calls, load);
         load.watch(eventLoops);
         responses = new LargeResponseInterceptor(
@@ -174,6 +176,9 @@ public final class GrpcPort {
     /** Enables TLS, and requires a member certificate for peer calls. Call it before adding peer services. */
     public GrpcPort enableTls(NodeTls tls) {
         open.enableTls(tls);
+        if (limitFollowsHeap) {
+            sockets.allowForTls();
+        }
         MemberCertificateCheck members = new MemberCertificateCheck(open::of, tls);
         builder.addTransportFilter(members).addTransportFilter(new ClientCertificateFilter(open::of));
         return checkMembers(members);

@@ -43,6 +43,7 @@ final class RequestAdmission {
             sockets.beginHttp(connection, work);
         } catch (StoreException e) {
             count.decrementAndGet();
+            load.noteRefusal(e);
             if (work == WorkClass.HEARTBEAT) {
                 load.noteBacklog();
             }

@@ -22,6 +22,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +34,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides when and where the client port serves a new connection. A thread that does nothing else accepts the connection and reads its
- * first bytes, so the kernel's accept queue stays short. A member's connection is served at once. A client's connection waits until its event loop
+ * first bytes, so the kernel's accept queue stays short. A member's or an operator's connection is served at once.
+ * A client's connection waits until its event loop
  * and the TLS threads have time for it, and costs almost nothing if its client gives up meanwhile.
  */
 public final class ConnectionTriage {
@@ -45,9 +47,15 @@ public final class ConnectionTriage {
     /** Bounds the connections that announce a member, and also the silent ones for which {@link Sockets} has no room. */
     private static final int MAX_UNCOUNTED = 200;
 
+    /** Further commands wait like any client. */
+    private static final int MAX_OPERATORS = 16;
+
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration UNCOUNTED_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LONG_WAIT = Duration.ofMillis(250);
+
+    /** Clients give a TLS handshake 10 s. After a longer wait than this, the member would pay for one that its client then abandons. */
+    private static final Duration LONGEST_TLS_WAIT = Duration.ofSeconds(7);
 
     private final NodeThreads threads;
     private final Sockets sockets;
@@ -55,13 +63,16 @@ public final class ConnectionTriage {
     private final BooleanSupplier handshakesWait;
     private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
     private final Semaphore members = new Semaphore(MAX_UNCOUNTED);
+    private final Semaphore operators = new Semaphore(MAX_OPERATORS);
 
     /** The connections that no event loop serves yet. The thread that removes one must serve it or close it. */
     private final Set<NewConnection> pending = ConcurrentHashMap.newKeySet();
 
     // Used only by the accepting thread.
     private final ByteBuffer buffer = ByteBuffer.allocate(FIRST_BYTES);
-    private int uncountedSilent;
+
+    /** The ends of the waits for silent connections that {@link Sockets} has no room for, the oldest first. */
+    private final Set<Runnable> uncountedSilent = new LinkedHashSet<>();
 
     /** @param handshakesWait whether the TLS threads have a backlog */
     public ConnectionTriage(NodeThreads threads, Sockets sockets, LoadMonitor load, BooleanSupplier handshakesWait) {
@@ -94,6 +105,10 @@ public final class ConnectionTriage {
         };
     }
 
+    private Semaphore slots(Lane lane) {
+        return lane == Lane.OPERATOR ? operators : members;
+    }
+
     /** An accepted connection. It passes from the accepting thread to its event loop. */
     private final class NewConnection extends NioSocketChannel implements AcceptLoop.Arrival {
         private final Consumer<Channel> serving;
@@ -114,11 +129,10 @@ public final class ConnectionTriage {
             if (trySort()) {
                 return;
             }
-            if (counted || uncountedSilent < MAX_UNCOUNTED) {
-                awaitBytes(acceptor);
-            } else {
-                drop();
+            if (!counted && uncountedSilent.size() >= MAX_UNCOUNTED) {
+                uncountedSilent.iterator().next().run();
             }
+            awaitBytes(acceptor);
         }
 
         private void awaitBytes(IoEventLoop acceptor) {
@@ -133,13 +147,14 @@ public final class ConnectionTriage {
                     })
                     .getNow();
             registration.submit(NioIoOps.READ);
+            Runnable giveUp = () -> over.trySuccess(trySort());
             var timeout = acceptor.schedule(
-                    () -> over.trySuccess(trySort()),
-                    (counted ? SILENCE_TIMEOUT : UNCOUNTED_TIMEOUT).toMillis(),
-                    TimeUnit.MILLISECONDS);
-            uncountedSilent += counted ? 0 : 1;
+                    giveUp, (counted ? SILENCE_TIMEOUT : UNCOUNTED_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+            if (!counted) {
+                uncountedSilent.add(giveUp);
+            }
             over.addListener(done -> {
-                uncountedSilent -= counted ? 0 : 1;
+                uncountedSilent.remove(giveUp);
                 timeout.cancel(false);
                 registration.cancel();
                 if (!over.getNow()) {
@@ -156,7 +171,7 @@ public final class ConnectionTriage {
             }
             byte[] first = Arrays.copyOf(buffer.array(), buffer.position());
             Lane lane = Lane.of(first);
-            if (lane != Lane.CLIENT && members.tryAcquire()) {
+            if (lane != Lane.CLIENT && slots(lane).tryAcquire()) {
                 lane.mark(this);
                 EventLoop loop = (lane == Lane.CONTROL ? threads.memberLoop() : threads.eventLoops()).next();
                 loop.execute(() -> serve(loop, first));
@@ -174,7 +189,8 @@ public final class ConnectionTriage {
         }
 
         private void admit(EventLoop loop, byte[] first, long sinceNanos) {
-            if (System.nanoTime() - sinceNanos < LONG_WAIT.toNanos()) {
+            long waitedNanos = System.nanoTime() - sinceNanos;
+            if (waitedNanos < LONG_WAIT.toNanos()) {
                 serve(loop, first);
                 return;
             }
@@ -183,7 +199,8 @@ public final class ConnectionTriage {
             // A TLS client that gives up may send an alert first. Only in plain text can a complete request precede the
             // end of input.
             int count = receive(all);
-            if ((count > 0 ? receive(all) : count) < 0 && Lane.isTls(first)) {
+            boolean ended = (count > 0 ? receive(all) : count) < 0;
+            if (Lane.isTls(first) && (ended || waitedNanos > LONGEST_TLS_WAIT.toNanos())) {
                 drop();
             } else {
                 serve(loop, Arrays.copyOf(all.array(), all.position()));
@@ -209,7 +226,7 @@ public final class ConnectionTriage {
                     sockets.track(this);
                 } else {
                     uncount();
-                    closeFuture().addListener(closed -> members.release());
+                    closeFuture().addListener(closed -> slots(Lane.of(this)).release());
                 }
                 // On its own loop, the registration is complete before anything else is read.
                 if (registered.isSuccess()) {

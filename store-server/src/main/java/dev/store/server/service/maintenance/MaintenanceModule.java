@@ -5,11 +5,14 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The server module for cluster membership and maintenance. */
 public final class MaintenanceModule implements ServerModule {
     private volatile @Nullable FailoverHeadroom headroom;
+    private volatile Supplier<List<String>> refusals = List::of;
 
     @Override
     public void open(ServerContext context, Ports ports) {
@@ -26,6 +29,7 @@ public final class MaintenanceModule implements ServerModule {
                                 System.nanoTime()));
         FailoverHeadroom failover = new FailoverHeadroom(context, ports.grpc());
         headroom = failover;
+        refusals = ports.grpc().load()::problems;
         context.threads().every(FailoverHeadroom.INTERVAL, "failover headroom", failover::check);
         ClusterStatusReport clusterStatus = new ClusterStatusReport(context, statusCollector, history, failover);
         ports.grpc()
@@ -42,6 +46,10 @@ public final class MaintenanceModule implements ServerModule {
 
     @Override
     public List<String> problems() {
+        return Stream.concat(refusals.get().stream(), overflows().stream()).toList();
+    }
+
+    private List<String> overflows() {
         FailoverHeadroom open = headroom;
         return open == null ? List.of() : open.problems();
     }
@@ -51,6 +59,6 @@ public final class MaintenanceModule implements ServerModule {
         metrics.gauge(
                 "store_failover_overflow",
                 "1 if the other members could not hold all clients after the loss of one member.",
-                problems().isEmpty() ? 0 : 1);
+                overflows().isEmpty() ? 0 : 1);
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits on connections. */
@@ -30,6 +32,7 @@ class SocketsTest {
                 .hasMessageContaining("connections in use: 10");
         sockets.begin(connect(), WorkClass.HEARTBEAT);
         EmbeddedChannel silent = connect();
+        surplus.runPendingTasks();
         assertThat(surplus.isOpen()).isFalse();
         assertThat(sockets.tryOpen())
                 .as("a new connection has time for its first call")
@@ -38,6 +41,7 @@ class SocketsTest {
         nanos += 1_000_000_000L;
         sockets.begin(connect(), WorkClass.ADMINISTRATION);
 
+        silent.runPendingTasks();
         assertThat(silent.isOpen()).isFalse();
         assertThat(sockets.size()).isEqualTo(12);
     }
@@ -61,6 +65,7 @@ class SocketsTest {
         nanos += 1_000_000_000L;
         sockets.begin(connect(), WorkClass.HEARTBEAT);
 
+        overflow.runPendingTasks();
         assertThat(overflow.isOpen()).isFalse();
     }
 
@@ -77,5 +82,39 @@ class SocketsTest {
         queries.forEach(sockets::end);
 
         assertThat(sockets.capacity()).isEqualTo(10);
+    }
+
+    @Test
+    void aRegistrationHoldsItsRoomUntilHeartbeatsAreDueOrItsConnectionCloses() {
+        List<EmbeddedChannel> registered =
+                Stream.generate(this::connect).limit(10).toList();
+        for (EmbeddedChannel connection : registered) {
+            sockets.begin(connection, WorkClass.CHANGE);
+            sockets.reserveForHeartbeats(connection);
+            sockets.end(connection);
+        }
+        EmbeddedChannel surplus = connect();
+        assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE)).hasMessageContaining("in use: 10");
+
+        registered.get(0).finish();
+        sockets.begin(surplus, WorkClass.CHANGE);
+        registered.get(1).advanceTimeBy(10, TimeUnit.SECONDS);
+        registered.get(1).runPendingTasks();
+        sockets.begin(connect(), WorkClass.CHANGE);
+    }
+
+    @Test
+    void anApplicationKeepsItsConnectionBetweenTwoHeartbeatStreams() {
+        EmbeddedChannel application = connect();
+        sockets.begin(application, WorkClass.HEARTBEAT);
+        sockets.end(application);
+        for (int i = 0; i < 11; i++) {
+            sockets.begin(connect(), WorkClass.ADMINISTRATION);
+        }
+
+        nanos += 2_000_000_000L;
+        assertThat(sockets.tryOpen()).isFalse();
+        nanos += 1_000_000_000L;
+        assertThat(sockets.tryOpen()).isTrue();
     }
 }

@@ -109,6 +109,7 @@ class OverloadIT {
         offerTwiceTheCapacity(() -> Stream.generate(() -> watch(connect())).limit(20), "connections in use");
 
         vitalWorkIsServed();
+        shell("bin/store put from operator --timeout 20s");
     }
 
     /** Opens subscriptions in waves, until as many were refused with the message as were admitted. */
@@ -131,7 +132,7 @@ class OverloadIT {
 
     /** Every request here comes on a new connection. */
     private void vitalWorkIsServed() throws IOException {
-        shell("bin/store status --timeout 1m | grep node1");
+        shell("bin/store status --timeout 1m | grep 'node1.*refuses clients'");
         assertThat(DiscoveryGrpc.newBlockingStub(connect().channel())
                         .heartbeat(
                                 HeartbeatRequest.newBuilder().addRefs(INSTANCE).build())
