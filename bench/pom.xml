@@ -59,6 +59,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- With the JDK's TLS, the generator of a fleet could not complete the handshakes of thousands of applications. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The ZooKeeper client, and the servers, which run as separate processes. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -132,7 +138,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <!-- bin/bench takes everything else from the server's distribution. -->
-              <includeArtifactIds>store-test-harness,jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli</includeArtifactIds>
+              <includeArtifactIds>store-test-harness,jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli,netty-tcnative-boringssl-static,netty-tcnative-classes</includeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>

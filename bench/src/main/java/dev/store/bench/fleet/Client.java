@@ -29,6 +29,8 @@ final class Client implements Call.Factory {
     static final Backoff RESUBSCRIBE = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
+    final boolean released;
+
     private final Generator generator;
     private final String address;
     private final @Nullable String token;
@@ -62,6 +64,12 @@ final class Client implements Call.Factory {
      * @param first the number of the member to start with, modulo the number of members
      */
     Client(Generator generator, String address, int first, @Nullable String token) {
+        this(generator, address, first, token, false);
+    }
+
+    /** @param released whether it acts as the Java client of commit 6bd8500a */
+    Client(Generator generator, String address, int first, @Nullable String token, boolean released) {
+        this.released = released;
         this.generator = generator;
         this.address = address;
         this.token = token;
@@ -83,8 +91,8 @@ final class Client implements Call.Factory {
     }
 
     /**
-     * Without a spare file, stays on a connection that is in use. Closing it would end subscriptions that a real client keeps,
-     * and their return would delay the next heartbeats in turn.
+     * Without a spare file, stays on an open connection. Closing it would end subscriptions or a TLS handshake that a real
+     * client keeps, and repeating them would delay the next heartbeats in turn.
      */
     private Member pickWithinFiles() {
         Member wanted = pick();
@@ -93,7 +101,9 @@ final class Client implements Call.Factory {
             return wanted;
         }
         return members.stream()
-                .filter(member -> member.grpc != null && member.grpc.acceptsCalls() && !member.grpc.isIdle())
+                .filter(member -> member.grpc != null
+                        && member.grpc.acceptsCalls()
+                        && (member.grpc.isEstablished() || !member.grpc.isIdle()))
                 .findFirst()
                 .orElse(wanted);
     }
@@ -120,7 +130,9 @@ final class Client implements Call.Factory {
         if (error.code().retryable() && !member.isAvoided()) {
             member.avoidUntilNanos = System.nanoTime() + PENALTY.pauseNanos(member.failures++);
             // Move now. By the next attempt, the penalty may be over, and the client would try a dead member again.
-            pick();
+            if (!released) {
+                pick();
+            }
         }
         report(error);
         onFailure.accept(error);
@@ -133,11 +145,12 @@ final class Client implements Call.Factory {
 
     /**
      * Opens a connection. Like the Java client, this one keeps its connections to other members. When the generator runs short of
-     * files, it closes those without calls, and finally the others too.
+     * files, it closes the HTTP connections without a request, and finally all.
      */
     private void connect(Connection connection, List<Connection> open, Member member, @Nullable SslContext tls) {
         for (Connection other : List.copyOf(open)) {
-            if (generator.extraConnections >= generator.maxExtraConnections / (other.isIdle() ? 2 : 1)) {
+            boolean spare = other instanceof HttpConnection && other.isIdle();
+            if (generator.extraConnections >= generator.maxExtraConnections / (spare ? 2 : 1)) {
                 other.close("the generator is short of files; raise ulimit -n");
             }
         }
@@ -211,7 +224,7 @@ final class Client implements Call.Factory {
                     ended.complete(false);
                     onFailure.accept(error);
                 });
-        var unused = ended.thenRun(after(CALL_TIMEOUT, call::timeOut));
+        var unused = ended.thenRun(timeout(CALL_TIMEOUT, call::timeOut));
         call.send(request);
     }
 
@@ -223,8 +236,7 @@ final class Client implements Call.Factory {
             connect(member.http, httpConnections, member, generator.httpTls);
         }
         HttpConnection connection = member.http;
-        Runnable cancelTimeout =
-                generator.after(CALL_TIMEOUT, () -> connection.close("the member did not respond in time"));
+        Runnable cancelTimeout = timeout(CALL_TIMEOUT, () -> connection.close("the member did not respond in time"));
         var unused = connection.send(request).whenComplete((found, failure) -> {
             cancelTimeout.run();
             if (failure != null || member.http != connection) {
@@ -267,6 +279,10 @@ final class Client implements Call.Factory {
                 task.run();
             }
         });
+    }
+
+    Runnable timeout(Duration delay, Runnable task) {
+        return generator.timeout(delay, task);
     }
 
     void saw(long seen) {

@@ -41,7 +41,14 @@ final class Fleet {
                     while (waiting.hasNext() && starting.size() < options.starting) {
                         Profile profile = waiting.next();
                         Application application = system.application(
-                                new Client(generator, profile.address(), profile.number(), token), profile, options);
+                                new Client(
+                                        generator,
+                                        profile.address(),
+                                        profile.number(),
+                                        token,
+                                        system == FleetSystem.STORE_RELEASED),
+                                profile,
+                                options);
                         applications.add(application);
                         starting.add(application);
                         application.start();

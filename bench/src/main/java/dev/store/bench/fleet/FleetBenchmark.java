@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Runs each size of the fleet on each system, every time on a fresh cluster of three voters. */
+/** Runs each size of the fleet on each system, every time on a fresh cluster. */
 public final class FleetBenchmark {
-    private static final int VOTERS = 3;
+
     private static final int WARM_UP_APPLICATIONS = 200;
 
     private final FleetOptions options;
@@ -64,8 +64,8 @@ public final class FleetBenchmark {
     private Map<Row, Double> run(FleetSystem system, int size, String name) throws IOException {
         Consumer<String> log = line -> progress.println("bench: " + name + ": " + line);
         try (Cluster cluster = system == FleetSystem.ETCD
-                ? EtcdCluster.start(VOTERS)
-                : LocalCluster.start(layout, VOTERS, options.learners, options.secure)) {
+                ? EtcdCluster.start(options.voters)
+                : LocalCluster.start(layout, options.voters, options.learners, options.secure)) {
             if (options.logs != null) {
                 cluster.keepLogsIn(Files.createDirectories(options.logs.resolve(name)));
             }

@@ -60,6 +60,9 @@ public final class FleetOptions {
     @Option(names = "--heartbeats-only", description = "Subscribe to nothing.")
     boolean heartbeatsOnly;
 
+    @Option(names = "--kill-follower", description = "In the failover, kill a follower instead of the leader.")
+    boolean killFollower;
+
     @Option(
             names = "--surplus",
             description = "Applications that join after the deployment and then leave, to test overload.")
@@ -85,7 +88,12 @@ public final class FleetOptions {
     @Option(names = "--secure", description = "Use TLS and access control, with a narrow role. Not for etcd.")
     boolean secure;
 
-    @Option(names = "--learners", description = "Learners beside Store's three voters. Applications use all members.")
+    @Option(
+            names = "--voters",
+            description = "Number of voters. With one, a smaller fleet reaches the limits of a member.")
+    int voters = 3;
+
+    @Option(names = "--learners", description = "Learners beside Store's voters. Applications use all members.")
     int learners;
 
     @Option(
@@ -109,6 +117,7 @@ public final class FleetOptions {
         requireRange("--surplus", surplus, 0, MAX_APPLICATIONS);
         requireRange("--starting", starting, 1, MAX_APPLICATIONS);
         requireRange("--rounds", rounds, 1, 100);
+        requireRange("--voters", voters, phases.contains(Phase.FAILOVER) ? 3 : 1, 7);
         requireRange("--learners", learners, 0, 10);
         requireRange("--ttl", ttl, 2, MAX_SECONDS);
         requireRange("--seconds", seconds, 1, MAX_SECONDS);

@@ -2,14 +2,17 @@ package dev.store.bench.fleet;
 
 import com.google.protobuf.ByteString;
 import dev.store.bench.cluster.Cluster;
+import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.compare.MedianRange;
 import dev.store.bench.fleet.FleetOptions.Phase;
 import dev.store.bench.stats.ProcessStats;
 import dev.store.harness.Await;
+import dev.store.harness.HarnessException;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +47,7 @@ final class FleetRun implements AutoCloseable {
     private Client administrator;
 
     /** The revisions since the previous period, and the instances that should have stayed healthy in them. */
-    private record Period(Row row, long lastRevision, Set<String> healthy) {}
+    private record Period(Row row, long lastRevision, long endMillis, Set<String> healthy) {}
 
     FleetRun(
             Cluster cluster,
@@ -88,7 +91,8 @@ final class FleetRun implements AutoCloseable {
         }
         cluster.checkAlive();
         if (options.phases.contains(Phase.FAILOVER)) {
-            long killed = kill(List.of(cluster.leader()));
+            long killed = kill(List.of((cluster.leader() + (options.killFollower ? 1 : 0))
+                    % cluster.endpoints().size()));
             recover(killed, Row.FAILOVER_TIME, Row.FAILOVER_BYTES, Row.FAILOVER_CONFIGURATION, Row.FAILOVER_EXPIRED);
         }
         if (options.phases.contains(Phase.RESTART)) {
@@ -103,8 +107,9 @@ final class FleetRun implements AutoCloseable {
                     Row.RESTART_EXPIRED);
             cluster.checkAlive();
         }
+        Optional<Map<String, Long>> changes = healthChanges();
         fleet.kill();
-        countExpiries();
+        countExpiries(changes);
         return results;
     }
 
@@ -225,8 +230,22 @@ final class FleetRun implements AutoCloseable {
         endPeriod(Row.OVERLOAD_EXPIRED);
     }
 
-    /** Whether a member answers the first attempt on a new connection. */
+    /** Whether a member answers {@code store status}, or on etcd the first attempt on a new connection. */
     private boolean answersStatus(int member) {
+        if (cluster instanceof LocalCluster store) {
+            try {
+                store.store(
+                        "status",
+                        "--timeout",
+                        "5s",
+                        "--endpoints",
+                        cluster.endpoints().get(member % cluster.endpoints().size()));
+                return true;
+            } catch (HarnessException e) {
+                progress.accept(String.valueOf(e.getMessage()).lines().reduce("", (first, last) -> last));
+                return false;
+            }
+        }
         Client client = operatorClient(member);
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         generator.run(() -> operator.status(client, revision -> answered.complete(client.lastError() == null)));
@@ -272,11 +291,33 @@ final class FleetRun implements AutoCloseable {
         long revision = Math.max(reported.orElse(0L), generator.get(() -> generator.revision));
         List<Profile> healthy =
                 fleet.profiles(application -> application.registrar().isRegistered());
-        periods.add(new Period(row, revision, healthy.stream().map(Profile::id).collect(Collectors.toSet())));
+        periods.add(new Period(
+                row,
+                revision,
+                System.currentTimeMillis(),
+                healthy.stream().map(Profile::id).collect(Collectors.toSet())));
         generator.get(generator::takeFailures).forEach(progress);
     }
 
-    private void countExpiries() {
+    private Optional<Map<String, Long>> healthChanges() {
+        List<String> services = fleet.profiles(application -> true).stream()
+                .map(Profile::service)
+                .distinct()
+                .toList();
+        Map<String, Long> changes = new HashMap<>();
+        Deadline deadline = deadline();
+        for (String service : services) {
+            Optional<Map<String, Long>> found =
+                    ask((client, done) -> operator.healthChanges(client, service, done), deadline);
+            if (found.isEmpty()) {
+                return found;
+            }
+            changes.putAll(found.get());
+        }
+        return Optional.of(changes);
+    }
+
+    private void countExpiries(Optional<Map<String, Long>> healthChanges) {
         Optional<List<Operator.Expiry>> history = ask(operator::expiries, deadline());
         Map<Row, Set<String>> expired = new EnumMap<>(Row.class);
         long after = 0;
@@ -291,7 +332,14 @@ final class FleetRun implements AutoCloseable {
             }
             after = period.lastRevision;
         }
-        expired.forEach((row, ids) -> put(row, history.isPresent() ? ids.size() : Row.TIMED_OUT));
+        healthChanges.orElse(Map.of()).forEach((id, millis) -> periods.stream()
+                .filter(period -> millis <= period.endMillis)
+                .findFirst()
+                .filter(period -> period.healthy.contains(id))
+                .map(period -> expired.get(period.row))
+                .ifPresent(ids -> ids.add(id)));
+        expired.forEach(
+                (row, ids) -> put(row, history.isPresent() && healthChanges.isPresent() ? ids.size() : Row.TIMED_OUT));
         generator.get(generator::takeFailures).forEach(progress);
     }
 

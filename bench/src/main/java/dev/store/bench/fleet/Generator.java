@@ -99,6 +99,17 @@ final class Generator implements AutoCloseable {
         return () -> timer.cancel(false);
     }
 
+    /**
+     * Like {@link #after}, for the timeout of a call. If the loop is behind, it has also sent the request late, and may not have read the
+     * response yet. A real application has no such queue, so that time is added.
+     */
+    Runnable timeout(Duration delay, Runnable task) {
+        long dueNanos = System.nanoTime() + delay.toNanos();
+        Runnable[] cancel = new Runnable[1];
+        cancel[0] = after(delay, () -> cancel[0] = after(Duration.ofNanos(2 * (System.nanoTime() - dueNanos)), task));
+        return () -> cancel[0].run();
+    }
+
     void count(StoreException error) {
         failures.merge(error.code(), new Failures(1, error), (old, next) -> new Failures(old.count + 1, old.first));
     }

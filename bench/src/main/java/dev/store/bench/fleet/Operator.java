@@ -2,6 +2,7 @@ package dev.store.bench.fleet;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The calls with which the benchmark changes and observes a cluster. Each retries until its client is closed. */
@@ -20,4 +21,9 @@ interface Operator {
 
     /** Reads all expiries from the cluster's history, which also has those that no subscriber saw. */
     void expiries(Client client, Consumer<List<Expiry>> done);
+
+    /** Reads the instances of a service whose health has ever changed, with the time of the last change in ms, if the history can miss some. */
+    default void healthChanges(Client client, String service, Consumer<Map<String, Long>> done) {
+        done.accept(Map.of());
+    }
 }

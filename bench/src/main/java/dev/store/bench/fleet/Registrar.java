@@ -72,11 +72,20 @@ abstract class Registrar {
     }
 
     /** Replaces the only timer, which is either that of the next heartbeat or the timeout of the current one. */
-    final void setTimer(Duration delay, Runnable task) {
+    private void setTimer(Duration delay, Runnable task) {
         cancelTimer.run();
         if (!stopped) {
             cancelTimer = client.after(delay, task);
         }
+    }
+
+    final void setTimeout(Duration delay, Runnable task) {
+        cancelTimer.run();
+        cancelTimer = client.timeout(delay, task);
+    }
+
+    final int failuresInARow() {
+        return failures;
     }
 
     final boolean isRegistered() {

@@ -10,6 +10,7 @@ import dev.store.api.v1.EventFilter;
 import dev.store.api.v1.EventKind;
 import dev.store.api.v1.EventsGrpc;
 import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
@@ -19,8 +20,10 @@ import dev.store.api.v1.WatchEventsRequest;
 import dev.store.api.v1.WatchEventsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Operates a cluster through Store's own API. An expiry is an event that makes a heartbeat or a TTL check critical. */
 final class StoreOperator implements Operator {
@@ -87,5 +90,21 @@ final class StoreOperator implements Operator {
                                     .addKinds(EventKind.EVENT_KIND_CONFIG))
                             .build());
                 }));
+    }
+
+    /** An expiry has no event if a heartbeat revives the instance before the leader has recorded it. */
+    @Override
+    public void healthChanges(Client client, String service, Consumer<Map<String, Long>> done) {
+        ResolveRequest request = ResolveRequest.newBuilder()
+                .setService(service)
+                .setRead(ReadOptions.getDefaultInstance())
+                .setEvery(true)
+                .build();
+        client.call(
+                DiscoveryGrpc.getResolveMethod(),
+                request,
+                response -> done.accept(response.getInstancesList().stream()
+                        .filter(state -> state.getSinceMs() > state.getRegisteredAtMs())
+                        .collect(Collectors.toMap(state -> state.getInstance().getId(), InstanceState::getSinceMs))));
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Registers and sends heartbeats as Store's Java client does. */
 final class StoreRegistrar extends Registrar {
     private static final int TIMEOUTS_PER_TTL = 9;
+    private static final int CLUSTER_FAILURES = 3;
 
     private final long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final InstanceRef ref;
@@ -68,7 +69,10 @@ final class StoreRegistrar extends Registrar {
                     });
         }
         double jitter = ThreadLocalRandom.current().nextDouble(0.75, 1.25);
-        setTimer(Duration.ofMillis((long) (jitter * profile.ttl().toMillis() / TIMEOUTS_PER_TTL)), stream::timeOut);
+        Duration timeout = client.released || failuresInARow() < CLUSTER_FAILURES
+                ? profile.ttl().dividedBy(TIMEOUTS_PER_TTL)
+                : interval();
+        setTimeout(Duration.ofMillis((long) (jitter * timeout.toMillis())), stream::timeOut);
         stream.send(HeartbeatRequest.newBuilder().addRefs(ref).build());
     }
 
