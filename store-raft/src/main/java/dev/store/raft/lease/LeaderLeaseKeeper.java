@@ -76,7 +76,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     private long term;
     private long baseMs;
     private long baseNanos;
-    private LateOwners lateOwners = new LateOwners(List.of(), 0);
+
     /** Until this time, an overdue lease is known to wait for its owner. */
     private long awaitsOwnerUntilNanos;
 
@@ -92,11 +92,11 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         term = newTerm;
         baseMs = leaseTimeMs;
         baseNanos = now();
-        lateOwners = new LateOwners(states, clock.realNanos());
+        LateOwners lateOwners = new LateOwners(states, clock.realNanos());
         for (LeaseState state : states) {
             long leftMs = TimedLease.isKeptAlive(state) ? state.ttlMs() : Math.max(0, state.deadlineMs() - leaseTimeMs);
             TimedLease lease = new TimedLease(state, baseNanos + MILLISECONDS.toNanos(leftMs), baseNanos);
-            lease.unheard = true;
+            lease.unheardSince = lateOwners;
             add(lease);
         }
     }
@@ -148,9 +148,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = find(namespace, id);
             if (lease != null) {
                 lease.beginRenewal(now + HOLD_NANOS);
-                if (lease.unheard) {
-                    lease.unheard = false;
-                    lateOwners.returned(lease.state(), clock.realNanos());
+                if (lease.unheardSince != null) {
+                    lease.unheardSince.returned(lease.state(), clock.realNanos());
+                    lease.unheardSince = null;
                 }
                 if (lease.needsRenewal()) {
                     toRenew.add(id);
@@ -218,7 +218,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = turns.first();
             if (mayPropose(lease, now)) {
                 if (isExpired(lease, now)) {
-                    if (lease.unheard && lateOwners.areAwaited(lease.state().namespace(), clock.realNanos())) {
+                    if (lease.unheardSince != null
+                            && lease.unheardSince.areAwaited(lease.state().namespace(), clock.realNanos())) {
                         awaitsOwnerUntilNanos = now + 2 * AWAIT_OWNER_NANOS;
                         schedule(lease, now + AWAIT_OWNER_NANOS);
                         continue;
@@ -282,9 +283,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     @Override
     public synchronized void memberLost() {
         long now = now();
-        leases.values().forEach(lease -> lease.awaitOwner(now));
-        lateOwners =
+        LateOwners lateOwners =
                 new LateOwners(leases.values().stream().map(TimedLease::state).toList(), clock.realNanos());
+        leases.values().forEach(lease -> lease.awaitOwner(lateOwners, now));
     }
 
     @Override

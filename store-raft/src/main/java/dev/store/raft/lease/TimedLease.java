@@ -3,6 +3,7 @@ package dev.store.raft.lease;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /** The leader's in-memory state for one lease. All times are monotonic, in ns since the keeper was created. */
 final class TimedLease {
@@ -30,8 +31,9 @@ final class TimedLease {
     // Changed only while the lease is not in the ordered set.
     long turnNanos;
 
-    /** Whether the lease has had no keepalive since the last election or the last loss of a member. */
-    boolean unheard;
+    /** The first failover since which the lease has had no keepalive; null if there is none. */
+    @Nullable
+    LateOwners unheardSince;
 
     TimedLease(LeaseState state, long deadlineNanos, long nowNanos) {
         this.state = state;
@@ -92,9 +94,12 @@ final class TimedLease {
     }
 
     /** Gives an owner that sends keepalives time to find another member, but only once for each keepalive. */
-    void awaitOwner(long nowNanos) {
-        if (keptAlive() && !unheard) {
-            unheard = true;
+    void awaitOwner(LateOwners failover, long nowNanos) {
+        if (unheardSince != null) {
+            return;
+        }
+        unheardSince = failover;
+        if (keptAlive()) {
             long graceMs = Math.min(state.ttlMs(), LONGEST_GRACE_MS);
             deadlineNanos = Math.max(deadlineNanos, nowNanos + MILLISECONDS.toNanos(graceMs));
         }

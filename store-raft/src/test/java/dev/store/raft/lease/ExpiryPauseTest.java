@@ -126,6 +126,17 @@ class ExpiryPauseTest {
         assertThat(expiredAtMs).containsEntry(100L, 19_000L).containsEntry(1_000L, TTL_MS);
     }
 
+    @Test
+    void aSecondFailureDoesNotEndTheWaitForLateOwners() {
+        lead(100);
+        pass(9_000, null);
+        renew(1);
+        keeper.memberLost();
+        pass(20_000, null);
+
+        assertThat(expiredAtMs).containsEntry(100L, 19_000L);
+    }
+
     /** Starts a term with leases in one namespace, and lease 1000 in another. */
     private void lead(int leases) {
         keeper.lead(
