@@ -52,12 +52,15 @@ public final class Sockets {
     private static final int HTTP_CONNECTIONS = 10_000;
 
     private final long capacityOfFiles;
-    private final int reserve;
+
     private final int maxClosing;
     private final LongSupplier nanoClock;
 
     @GuardedBy("this")
     private int wanted;
+
+    @GuardedBy("this")
+    private int reserve;
 
     /** The connections without a call, the one that has been idle longest first. */
     @GuardedBy("this")
@@ -117,6 +120,7 @@ public final class Sockets {
     /** Lowers the capacity, because a connection with TLS takes about 7 KB more. */
     public synchronized void allowForTls() {
         wanted = wanted / 13 * 11;
+        reserve = Math.min(reserve, wanted / 5);
     }
 
     /** The number of connections that ordinary work may keep busy. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,6 +32,10 @@ import org.slf4j.LoggerFactory;
 final class TlsConnections {
     static final int MAX_HANDSHAKES = 500;
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Fewer slow handshakes are no progress, so that one slow client does not protect hundreds of stalled ones. */
+    static final int PROGRESS_BATCH = 50;
+
     private static final long SLOW_NANOS = TIMEOUT_NANOS / 4;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -42,7 +47,10 @@ final class TlsConnections {
     private final Clock clock;
     private final Set<Open> established = ConcurrentHashMap.newKeySet();
 
-    private volatile long slowCompletedAt;
+    /** When the last batch of slow handshakes was complete. */
+    private volatile long progressAt;
+
+    private final AtomicLong slowCompleted = new AtomicLong();
     // Guarded by this.
     private final Set<Open> handshakes = new LinkedHashSet<>();
     private long loggedAt;
@@ -58,7 +66,7 @@ final class TlsConnections {
         this.credentials = credentials;
         this.nanoTime = nanoTime;
         this.loggedAt = nanoTime.getAsLong() - QUIET_NANOS;
-        this.slowCompletedAt = nanoTime.getAsLong() - PROGRESS_NANOS;
+        this.progressAt = nanoTime.getAsLong() - PROGRESS_NANOS;
     }
 
     private final class Open implements MemberTls.Connection {
@@ -77,8 +85,8 @@ final class TlsConnections {
         public void established(SSLSession session) {
             ends(this);
             long now = nanoTime.getAsLong();
-            if (now - begunAt >= SLOW_NANOS) {
-                slowCompletedAt = now;
+            if (now - begunAt >= SLOW_NANOS && slowCompleted.incrementAndGet() % PROGRESS_BATCH == 0) {
+                progressAt = now;
             }
             chain = chain(session);
             if (!chain.isEmpty()) {
@@ -138,7 +146,7 @@ final class TlsConnections {
     synchronized boolean isNearlyFull() {
         long now = nanoTime.getAsLong();
         return handshakes.size() >= MAX_HANDSHAKES / 10 * 9
-                && (now - slowCompletedAt < PROGRESS_NANOS
+                && (now - progressAt < PROGRESS_NANOS
                         || now - handshakes.iterator().next().begunAt < TIMEOUT_NANOS);
     }
 

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -69,12 +70,16 @@ class TlsConnectionsTest {
 
     @Test
     void newHandshakesWaitOnlyWhileSlowOnesComplete() throws GeneralSecurityException {
-        MemberTls.Connection first = fill();
+        List<MemberTls.Connection> slow = Stream.generate(() -> begin("slow"))
+                .limit(TlsConnections.MAX_HANDSHAKES)
+                .toList();
         assertThat(connections.isNearlyFull()).isTrue();
         nanos.addAndGet(TlsConnections.TIMEOUT_NANOS);
-        assertThat(connections.isNearlyFull()).isFalse();
 
-        first.established(SSLContext.getDefault().createSSLEngine().getSession());
+        for (MemberTls.Connection one : slow.subList(0, TlsConnections.PROGRESS_BATCH)) {
+            assertThat(connections.isNearlyFull()).isFalse();
+            one.established(SSLContext.getDefault().createSSLEngine().getSession());
+        }
         assertThat(connections.isNearlyFull()).isTrue();
         nanos.addAndGet(3 * TlsConnections.TIMEOUT_NANOS);
         assertThat(connections.isNearlyFull()).isFalse();
