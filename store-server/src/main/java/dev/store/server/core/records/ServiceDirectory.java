@@ -50,7 +50,7 @@ public interface ServiceDirectory {
                 .anyMatch(one -> one.getName().equals(check)));
     }
 
-    /** The lease that a report for a check renews: its own, or else that of its instance; 0 if there is none. */
+    /** The lease that a report for a check renews: its own, or the instance's if it shares that TTL; 0 if there is none. */
     default long leaseOf(String namespace, InstanceRef instance, String check) {
         return 0;
     }

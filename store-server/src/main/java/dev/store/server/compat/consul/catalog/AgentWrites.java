@@ -217,8 +217,8 @@ final class AgentWrites {
         var timer = request.context().eventLoop().schedule(() -> readInTime.complete(false), 1, TimeUnit.SECONDS);
         var unused = authorized.thenAcceptBoth(readInTime, (permissions, inTime) -> {
             timer.cancel(false);
-            if (!inTime && status != HealthStatus.HEALTH_STATUS_CRITICAL) {
-                request.backend().renewCheck(request, permissions, id);
+            if (!inTime) {
+                request.backend().renewCheck(request, permissions, id, status);
             }
         });
         return ConsulRegistrar.run(request, authorized, registrar -> {

@@ -171,16 +171,19 @@ public final class ConsulBackend {
 
     /**
      * Renews the lease of a check that the caller may write, by this member's view, which may be stale. Unlike a linearizable read,
-     * this works while the member catches up, and pauses expiry if the member cannot reach the leader.
+     * this works while the member catches up, and pauses expiry if the member cannot reach the leader. A report of a worse status
+     * renews nothing.
      *
      * @throws ConsulException if the view has no such check
      */
-    public void renewCheck(ConsulRequest request, ConsulPermissions permissions, String check) {
+    public void renewCheck(ConsulRequest request, ConsulPermissions permissions, String check, HealthStatus reported) {
         InstanceIdLookup lookup = new InstanceIdLookup(services, permissions, request.callerAddress(), 0, deregistered);
         ResolvedInstance owner = lookup.ownerOf(check);
         long lease =
                 services.leaseOf(lookup.namespace(), Instances.ref(owner.registered()), StoredFields.checkName(check));
-        if (lease != 0 && lookup.mayWrite(owner)) {
+        if (lease != 0
+                && lookup.mayWrite(owner)
+                && reported.getNumber() <= owner.state().getStatusValue()) {
             var unused = context.replica().keepAliveSoon(lookup.namespace(), List.of(lease));
         }
     }

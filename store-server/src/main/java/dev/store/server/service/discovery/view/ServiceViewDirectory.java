@@ -52,7 +52,11 @@ public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory
         if (live == null) {
             return 0;
         }
-        return live.checkLease(check) != 0 ? live.checkLease(check) : live.leaseId();
+        boolean sharesTtl = live.checkDefinitions().stream()
+                .filter(defined -> defined.getName().equals(check))
+                .allMatch(defined ->
+                        defined.hasReported() && defined.getReported().getTtlMs() == 0);
+        return sharesTtl ? live.leaseId() : live.checkLease(check);
     }
 
     private List<ResolvedInstance> find(String namespace, InstanceIndex.By by, String name) {
