@@ -91,8 +91,7 @@ final class FleetRun implements AutoCloseable {
         }
         cluster.checkAlive();
         if (options.phases.contains(Phase.FAILOVER)) {
-            long killed = kill(List.of((cluster.leader() + (options.killFollower ? 1 : 0))
-                    % cluster.endpoints().size()));
+            long killed = kill(List.of((cluster.leader() + (options.killFollower ? 1 : 0)) % options.voters));
             recover(killed, Row.FAILOVER_TIME, Row.FAILOVER_BYTES, Row.FAILOVER_CONFIGURATION, Row.FAILOVER_EXPIRED);
         }
         if (options.phases.contains(Phase.RESTART)) {
