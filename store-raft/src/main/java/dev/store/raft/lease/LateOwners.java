@@ -13,10 +13,13 @@ import java.util.stream.Collectors;
  * in its backoff, or that waits for a member of an older version. But while some owners return late, others are likely to follow, so the leases
  * that this leader has not heard of yet do not expire.
  *
- * <p>The evidence and its effect stay within one namespace, and end {@link ExpiryClock#LONGEST_PAUSE} after that failover. All times are real.
+ * <p>The evidence and its effect stay within one namespace, and end {@link #LONGEST_WAIT} after that failover. All times are real.
  * Guarded by the keeper.
  */
 final class LateOwners {
+    /** The TLS handshakes of 10,000 clients can take two minutes on members that are short of CPU time. */
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+
     /** Longer than the longest backoff of the Java client. */
     private static final long QUIET_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -40,8 +43,7 @@ final class LateOwners {
     void returned(LeaseState lease, long nowNanos) {
         if (nowNanos - failoverNanos > TimeUnit.MILLISECONDS.toNanos(lease.ttlMs()) / 2) {
             awaitedUntilNanos.replace(
-                    lease.namespace(),
-                    Math.min(nowNanos + QUIET_NANOS, failoverNanos + ExpiryClock.LONGEST_PAUSE.toNanos()));
+                    lease.namespace(), Math.min(nowNanos + QUIET_NANOS, failoverNanos + LONGEST_WAIT.toNanos()));
         }
     }
 

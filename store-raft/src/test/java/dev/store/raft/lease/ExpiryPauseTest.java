@@ -66,9 +66,9 @@ class ExpiryPauseTest {
     }
 
     @Test
-    void lateOwnersPostponeOnlyTheirNamespaceAndOnlyForTwoMinutes() {
+    void lateOwnersPostponeOnlyTheirNamespaceAndOnlyForFiveMinutes() {
         lead(100);
-        for (long id = 1; id < 30; id++) {
+        for (long id = 1; id < 60; id++) {
             pass(6_000, null);
             renew(id);
         }
@@ -76,7 +76,7 @@ class ExpiryPauseTest {
         assertThat(expiredAtMs)
                 .containsEntry(1_000L, TTL_MS)
                 .containsEntry(1L, 6_000 + TTL_MS)
-                .containsEntry(100L, 120_000L);
+                .containsEntry(100L, 300_000L);
     }
 
     @Test
