@@ -72,17 +72,22 @@ public final class ProcessLog {
             String logger = line.getLoggerName();
             LoggerFactory.getLogger(logger == null || logger.isEmpty() ? "java" : logger)
                     .atLevel(
-                            isWriteToClosedStream(line) || isFailedLookup(line)
+                            isRoutineStreamError(line) || isFailedLookup(line)
                                     ? Level.DEBUG
                                     : level(line.getLevel().intValue()))
                     .setCause(line.getThrown())
                     .log(formatter.formatMessage(line));
         }
 
-        /** gRPC warns with a stack trace when a client cancels a call whose response is still queued, which is routine. */
-        private static boolean isWriteToClosedStream(LogRecord line) {
-            Throwable cause = line.getThrown();
-            return cause != null && "Stream closed before write could take place".equals(cause.getMessage());
+        /**
+         * gRPC warns with a stack trace when a client cancels a call whose response is still queued, or starts a call on a connection that the
+         * member is closing. A full member would log thousands of those.
+         */
+        private static boolean isRoutineStreamError(LogRecord line) {
+            String message = line.getThrown() == null ? null : line.getThrown().getMessage();
+            return message != null
+                    && (message.equals("Stream closed before write could take place")
+                            || message.endsWith(" from GOAWAY."));
         }
 
         /**

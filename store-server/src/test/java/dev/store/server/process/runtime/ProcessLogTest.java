@@ -51,6 +51,14 @@ class ProcessLogTest {
                             "Stream Error",
                             Http2Exception.streamError(
                                     3, Http2Error.STREAM_CLOSED, "Stream closed before write could take place"));
+            java.util.logging.Logger.getLogger("io.grpc.some.Part")
+                    .log(
+                            java.util.logging.Level.WARNING,
+                            "Stream Error",
+                            Http2Exception.streamError(
+                                    5,
+                                    Http2Error.REFUSED_STREAM,
+                                    "Cannot create stream 5 greater than Last-Stream-ID 3 from GOAWAY."));
 
             assertThat(lines.list).singleElement().satisfies(line -> {
                 assertThat(line.getFormattedMessage()).isEqualTo("of the library");
