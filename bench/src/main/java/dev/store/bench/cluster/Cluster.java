@@ -6,6 +6,7 @@ import dev.store.harness.HarnessException;
 import dev.store.harness.Node;
 import dev.store.harness.PeerProcess;
 import dev.store.harness.Ports;
+import dev.store.harness.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -59,6 +60,14 @@ public abstract class Cluster implements AutoCloseable {
     /** Returns the process ids of the running nodes, in the order of their endpoints. */
     public final List<Long> pids() {
         return nodes.stream().filter(PeerProcess::isAlive).map(PeerProcess::pid).toList();
+    }
+
+    /** Lets other processes run before the running nodes. Linux keeps a priority for each thread, and new threads inherit it. */
+    public final void lowerPriority() {
+        for (long pid : pids()) {
+            // A thread may end before renice reaches it, so only the main thread must succeed.
+            Shell.run("sh", "-c", "cd /proc/$0/task && renice 15 -p *; renice 15 -p $0", Long.toString(pid));
+        }
     }
 
     /** Returns the directory that holds the files of all nodes. */

@@ -5,19 +5,21 @@ import dev.store.api.error.StoreException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A TCP connection to a member. It delays writes until it is established. */
+/** A TCP connection to a member. Like a real client, it delays writes until the TLS handshake is complete. */
 abstract class Connection {
     private static final int CONNECT_TIMEOUT_MILLIS = 20_000;
 
@@ -26,6 +28,7 @@ abstract class Connection {
     private @Nullable Channel channel;
     private Runnable release = () -> {};
     private boolean established;
+    private boolean ready;
     private boolean flushing;
     private boolean closed;
 
@@ -63,25 +66,43 @@ abstract class Connection {
 
     private void establish(Channel opened, @Nullable SslContext tls) {
         established = true;
-        if (tls != null) {
-            // Without the peer's name, no application resumes the TLS session of another.
-            opened.pipeline().addLast(tls.newHandler(opened.alloc()));
+        opened.closeFuture().addListener(done -> close("the member closed the connection"));
+        if (tls == null) {
+            start(opened);
+            return;
         }
-        addHandlers(opened.pipeline());
-        opened.pipeline().addLast(new ChannelInboundHandlerAdapter() {
-            @Override
-            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                close(cause.toString());
+        // Without the peer's name, no application resumes the TLS session of another.
+        SslHandler handshake = tls.newHandler(opened.alloc());
+        ChannelHandler untilReady = closeOnError();
+        opened.pipeline().addLast(handshake, untilReady);
+        handshake.handshakeFuture().addListener(done -> {
+            if (done.isSuccess() && !closed) {
+                opened.pipeline().remove(untilReady);
+                start(opened);
             }
         });
-        opened.closeFuture().addListener(done -> close("the member closed the connection"));
+    }
+
+    private void start(Channel opened) {
+        ready = true;
+        addHandlers(opened.pipeline());
+        opened.pipeline().addLast(closeOnError());
         delayed.forEach(this::write);
         delayed.clear();
     }
 
+    private ChannelHandler closeOnError() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                close(cause.toString());
+            }
+        };
+    }
+
     /** Runs a write. The writes of one turn of the loop share a flush. */
     final void write(Runnable write) {
-        if (!established) {
+        if (!ready) {
             delayed.add(write);
         } else if (!closed) {
             write.run();
@@ -101,6 +122,10 @@ abstract class Connection {
 
     final boolean isEstablished() {
         return established && !closed;
+    }
+
+    final boolean isReady() {
+        return ready && !closed;
     }
 
     final boolean isClosed() {

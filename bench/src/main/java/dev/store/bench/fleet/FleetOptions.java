@@ -64,6 +64,11 @@ public final class FleetOptions {
     boolean killFollower;
 
     @Option(
+            names = "--nice",
+            description = "Run the nodes at a low priority, so that they cannot starve the applications.")
+    boolean nice;
+
+    @Option(
             names = "--surplus",
             description = "Applications that join after the deployment and then leave, to test overload.")
     int surplus;

@@ -66,6 +66,9 @@ final class FleetRun implements AutoCloseable {
     }
 
     Map<Row, Double> run(int size) {
+        if (options.nice) {
+            cluster.lowerPriority();
+        }
         // A closed socket keeps its file until the next turn of the loop, so some files must stay free.
         long spareFiles = Generator.MAX_CONNECTIONS - options.connections(system, size);
         generator.run(() -> generator.maxExtraConnections = spareFiles * 3 / 4);
@@ -98,6 +101,9 @@ final class FleetRun implements AutoCloseable {
             kill(IntStream.range(0, cluster.endpoints().size()).boxed().toList());
             cluster.stop();
             cluster.launch();
+            if (options.nice) {
+                cluster.lowerPriority();
+            }
             recover(
                     System.nanoTime(),
                     Row.RESTART_TIME,
@@ -106,6 +112,7 @@ final class FleetRun implements AutoCloseable {
                     Row.RESTART_EXPIRED);
             cluster.checkAlive();
         }
+        put(Row.GENERATOR_LAG, generator.get(() -> generator.longestLagNanos) / 1e9);
         Optional<Map<String, Long>> changes = healthChanges();
         fleet.kill();
         countExpiries(changes);

@@ -7,6 +7,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.File;
@@ -33,6 +34,9 @@ final class Generator implements AutoCloseable {
     /** The files that are left for jars, child processes and the operator's connections. */
     private static final int RESERVED_FILES = 250;
 
+    /** By default, BoringSSL also computes a post-quantum key for each attempt. The Java client does not. */
+    private static final String[] KEY_EXCHANGES = {"x25519", "secp256r1"};
+
     static final long MAX_CONNECTIONS =
             ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount()
                     - RESERVED_FILES;
@@ -51,6 +55,9 @@ final class Generator implements AutoCloseable {
     /** The highest revision that any application has seen. */
     long revision;
 
+    /** The longest time by which a timer has fired late. Heartbeats were then sent as late. */
+    long longestLagNanos;
+
     private final Map<ErrorCode, Failures> failures = new TreeMap<>();
 
     private record Failures(int count, StoreException first) {}
@@ -64,12 +71,14 @@ final class Generator implements AutoCloseable {
             grpcTls = caBundle == null
                     ? null
                     : GrpcSslContexts.forClient()
+                            .option(OpenSslContextOption.GROUPS, KEY_EXCHANGES)
                             .trustManager(caBundle)
                             .endpointIdentificationAlgorithm(null)
                             .build();
             httpTls = caBundle == null
                     ? null
                     : SslContextBuilder.forClient()
+                            .option(OpenSslContextOption.GROUPS, KEY_EXCHANGES)
                             .trustManager(caBundle)
                             .endpointIdentificationAlgorithm(null)
                             .build();
@@ -90,7 +99,12 @@ final class Generator implements AutoCloseable {
 
     /** Schedules a task, and returns the action that cancels it. */
     Runnable after(Duration delay, Runnable task) {
-        Future<?> timer = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS)
+        long dueNanos = System.nanoTime() + delay.toNanos();
+        Runnable measured = () -> {
+            longestLagNanos = Math.max(longestLagNanos, System.nanoTime() - dueNanos);
+            task.run();
+        };
+        Future<?> timer = loop.schedule(measured, delay.toNanos(), TimeUnit.NANOSECONDS)
                 .addListener(done -> {
                     if (!done.isSuccess() && !done.isCancelled()) {
                         count(new StoreException(ErrorCode.INTERNAL, "the generator failed: " + done.cause()));

@@ -190,7 +190,7 @@ final class GrpcConnection extends Connection {
 
         @Override
         public void cancel() {
-            if (calls.remove(id) != null && isEstablished()) {
+            if (calls.remove(id) != null && isReady()) {
                 write(() -> codec().resetStream(
                                 context(),
                                 id,

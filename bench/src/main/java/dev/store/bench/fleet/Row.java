@@ -31,7 +31,8 @@ enum Row {
     RESTART_EXPIRED("all nodes restarted: healthy instances expired", Kind.FAILURES),
     UNRENEWED("after a fault: instances without a successful heartbeat", Kind.FAILURES),
     GENERATOR_START_CPU("generator: CPU time of the start, s", Kind.COST),
-    GENERATOR_STEADY_CPU("generator: steady CPU, % of a core", Kind.COST);
+    GENERATOR_STEADY_CPU("generator: steady CPU, % of a core", Kind.COST),
+    GENERATOR_LAG("generator: longest lag, s", Kind.COST);
 
     /** The value of a measurement that was given up. */
     static final double TIMED_OUT = Double.POSITIVE_INFINITY;
