@@ -9,9 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * Detects that the lease owners of a namespace are still finding their way back after a leader change or the loss of a member.
- * No member sees a client that is
- * in its backoff, or that waits for a member of an older version. But while some owners return late, others are likely to follow, so the leases
- * that this leader has not heard of yet do not expire.
+ * No member sees a client that is in its backoff, or that waits for a member of an older version. But while some owners return late,
+ * others are likely to follow, and those that have returned may lose their busy member again. So no lease from before the failover expires.
  *
  * <p>The evidence and its effect stay within one namespace, and end {@link #LONGEST_WAIT} after that failover. All times are real.
  * Guarded by the keeper.

@@ -96,7 +96,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         for (LeaseState state : states) {
             long leftMs = TimedLease.isKeptAlive(state) ? state.ttlMs() : Math.max(0, state.deadlineMs() - leaseTimeMs);
             TimedLease lease = new TimedLease(state, baseNanos + MILLISECONDS.toNanos(leftMs), baseNanos);
-            lease.unheardSince = lateOwners;
+            lease.noteFailover(lateOwners);
             add(lease);
         }
     }
@@ -148,10 +148,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = find(namespace, id);
             if (lease != null) {
                 lease.beginRenewal(now + HOLD_NANOS);
-                if (lease.unheardSince != null) {
-                    lease.unheardSince.returned(lease.state(), clock.realNanos());
-                    lease.unheardSince = null;
-                }
+                lease.noteKeepalive(clock.realNanos());
                 if (lease.needsRenewal()) {
                     toRenew.add(id);
                 }
@@ -218,8 +215,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = turns.first();
             if (mayPropose(lease, now)) {
                 if (isExpired(lease, now)) {
-                    if (lease.unheardSince != null
-                            && lease.unheardSince.areAwaited(lease.state().namespace(), clock.realNanos())) {
+                    if (lease.isAwaited(clock.realNanos())) {
                         awaitsOwnerUntilNanos = now + 2 * AWAIT_OWNER_NANOS;
                         schedule(lease, now + AWAIT_OWNER_NANOS);
                         continue;

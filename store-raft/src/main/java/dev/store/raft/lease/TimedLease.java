@@ -31,9 +31,10 @@ final class TimedLease {
     // Changed only while the lease is not in the ordered set.
     long turnNanos;
 
-    /** The first failover since which the lease has had no keepalive; null if there is none. */
-    @Nullable
-    LateOwners unheardSince;
+    /** The first failover since the last keepalive, or else the last one before it; null if the lease has seen none. */
+    private @Nullable LateOwners failover;
+
+    private boolean unheardSinceFailover;
 
     TimedLease(LeaseState state, long deadlineNanos, long nowNanos) {
         this.state = state;
@@ -93,12 +94,29 @@ final class TimedLease {
         renewedNanos = Math.max(renewedNanos, nanos);
     }
 
+    void noteFailover(LateOwners owners) {
+        failover = owners;
+        unheardSinceFailover = true;
+    }
+
+    void noteKeepalive(long realNanos) {
+        if (failover != null && unheardSinceFailover) {
+            failover.returned(state, realNanos);
+            unheardSinceFailover = false;
+        }
+    }
+
+    /** Whether the owners in its namespace are still returning from a failover, so that the lease must not expire. */
+    boolean isAwaited(long realNanos) {
+        return failover != null && failover.areAwaited(state.namespace(), realNanos);
+    }
+
     /** Gives an owner that sends keepalives time to find another member, but only once for each keepalive. */
-    void awaitOwner(LateOwners failover, long nowNanos) {
-        if (unheardSince != null) {
+    void awaitOwner(LateOwners owners, long nowNanos) {
+        if (unheardSinceFailover) {
             return;
         }
-        unheardSince = failover;
+        noteFailover(owners);
         if (keptAlive()) {
             long graceMs = Math.min(state.ttlMs(), LONGEST_GRACE_MS);
             deadlineNanos = Math.max(deadlineNanos, nowNanos + MILLISECONDS.toNanos(graceMs));

@@ -75,7 +75,7 @@ class ExpiryPauseTest {
 
         assertThat(expiredAtMs)
                 .containsEntry(1_000L, TTL_MS)
-                .containsEntry(1L, 6_000 + TTL_MS)
+                .containsEntry(1L, 300_000L)
                 .containsEntry(100L, 300_000L);
     }
 
