@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -94,8 +95,7 @@ final class Client implements Call.Factory {
      * Without a spare file, stays on an open connection. Closing it would end subscriptions or a TLS handshake that a real
      * client keeps, and repeating them would delay the next heartbeats in turn.
      */
-    private Member pickWithinFiles() {
-        Member wanted = pick();
+    private Member pickWithinFiles(Member wanted) {
         if (generator.extraConnections < generator.maxExtraConnections
                 || (wanted.grpc != null && wanted.grpc.acceptsCalls())) {
             return wanted;
@@ -164,7 +164,31 @@ final class Client implements Call.Factory {
 
     @Override
     public MemberCall open(MethodDescriptor<?, ?> method, Call.Receiver receiver, Consumer<StoreException> onFailure) {
-        Member member = pickWithinFiles();
+        return openAt(pickWithinFiles(pick()), method, receiver, onFailure);
+    }
+
+    /**
+     * Opens a call at a member that has not had its turn, as the Java client does for heartbeats.
+     *
+     * @param tried the members of earlier attempts, which this method updates; clear it after a response
+     */
+    MemberCall openInTurn(
+            Set<Integer> tried,
+            MethodDescriptor<?, ?> method,
+            Call.Receiver receiver,
+            Consumer<StoreException> onFailure) {
+        if (released || tried.size() >= members.size()) {
+            tried.clear();
+        }
+        pick();
+        while (!tried.add(current.number)) {
+            current = members.get((current.number + 1) % members.size());
+        }
+        return openAt(pickWithinFiles(current), method, receiver, onFailure);
+    }
+
+    private MemberCall openAt(
+            Member member, MethodDescriptor<?, ?> method, Call.Receiver receiver, Consumer<StoreException> onFailure) {
         GrpcConnection connection = member.grpc;
         if (connection == null || !connection.acceptsCalls()) {
             connection = new GrpcConnection(generator, token);

@@ -9,6 +9,8 @@ import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ final class StoreRegistrar extends Registrar {
 
     private final long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final InstanceRef ref;
+    private final Set<Integer> tried = new HashSet<>();
     private long sequence;
     private Client.@Nullable MemberCall stream;
 
@@ -58,11 +61,14 @@ final class StoreRegistrar extends Registrar {
     @Override
     void sendHeartbeat() {
         if (stream == null) {
-            stream = client.open(
+            stream = client.openInTurn(
+                    tried,
                     DiscoveryGrpc.getHeartbeatStreamMethod(),
-                    response ->
-                            onHeartbeat(HeartbeatResponse.parseFrom(response).getOutcomes(0)
-                                    != HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN),
+                    response -> {
+                        tried.clear();
+                        onHeartbeat(HeartbeatResponse.parseFrom(response).getOutcomes(0)
+                                != HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN);
+                    },
                     error -> {
                         stream = null;
                         onFailure();
