@@ -98,8 +98,8 @@ public final class HeartbeatTrouble {
         if (!isUnder(previous, own.getTerm(), own.getLeader())) {
             leaderSinceCheck = check;
         }
-        previous = own;
         detectRecovery(own, others);
+        previous = own;
         boolean recovers = check < Math.min(recoveryUntilCheck, quietAtCheck);
         trouble = Stream.concat(Stream.of(own), others.stream())
                 .filter(report -> isUnder(report, own.getTerm(), own.getMember()))
@@ -118,7 +118,12 @@ public final class HeartbeatTrouble {
     private void detectRecovery(HealthReport own, List<HealthReport> others) {
         List<String> present = others.stream().map(HealthReport::getMember).toList();
         boolean elected = own.getReady() && own.getLeader().equals(own.getMember()) && own.getTerm() != ledTerm;
-        if ((elected || !present.containsAll(reporters)) && leases.size() >= LeaseKeeper.FLEET_LEASES) {
+        // A member that shuts down refuses calls for several seconds while it still sends reports.
+        boolean lost = !present.containsAll(reporters)
+                || !own.getRoundTripMsMap()
+                        .keySet()
+                        .containsAll(previous.getRoundTripMsMap().keySet());
+        if ((elected || lost) && leases.size() >= LeaseKeeper.FLEET_LEASES) {
             recoveryUntilCheck = checks + RECOVERY_CHECKS;
             quietAtCheck = checks + QUIET_CHECKS;
             if (!elected) {

@@ -44,6 +44,16 @@ class HeartbeatTroubleTest {
     }
 
     @Test
+    void aMemberThatReportsButAcceptsNoCallsIsLost() {
+        elect(100);
+        pausesAfter(HeartbeatTrouble.QUIET_CHECKS + 1, NORMAL);
+        trouble.check(report("a", NORMAL).toBuilder().putRoundTripMs("b", 1).build(), List.of(report("b", BACKLOG)));
+        assertThat(trouble.pause().cause()).isNull();
+
+        assertThat(pausesAfter(1, BACKLOG)).as("without a round trip to b").isTrue();
+    }
+
+    @Test
     void aSmallClusterHasNoRecovery() {
         elect(99);
         assertThat(pausesAfter(1, BACKLOG)).isFalse();
