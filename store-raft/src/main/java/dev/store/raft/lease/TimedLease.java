@@ -36,6 +36,9 @@ final class TimedLease {
 
     private boolean unheardSinceFailover;
 
+    /** Whether this leader has had a keepalive. Unlike {@link #keptAlive}, it outlasts a checkpoint. */
+    private boolean heard;
+
     TimedLease(LeaseState state, long deadlineNanos, long nowNanos) {
         this.state = state;
         this.deadlineNanos = deadlineNanos;
@@ -100,6 +103,7 @@ final class TimedLease {
     }
 
     void noteKeepalive(long realNanos) {
+        heard = true;
         if (failover != null && unheardSinceFailover) {
             failover.returned(state, realNanos);
             unheardSinceFailover = false;
@@ -117,7 +121,8 @@ final class TimedLease {
             return;
         }
         noteFailover(owners);
-        if (keptAlive()) {
+        // It takes seconds to notice the loss, so the missing keepalive may have caused a checkpoint already.
+        if (heard || keptAlive()) {
             long graceMs = Math.min(state.ttlMs(), LONGEST_GRACE_MS);
             deadlineNanos = Math.max(deadlineNanos, nowNanos + MILLISECONDS.toNanos(graceMs));
         }

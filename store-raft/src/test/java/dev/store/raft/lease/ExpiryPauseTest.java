@@ -115,6 +115,19 @@ class ExpiryPauseTest {
     }
 
     @Test
+    void theLossOfAMemberRestartsATtlAfterACheckpoint() {
+        keeper.lead(1, 0, List.of(new LeaseState(1, "fleet", 15_000, 0, 0, 1, true, 0, null)));
+        renew(1);
+        pass(13_000, null);
+        keeper.changed(new LeaseState(1, "fleet", 15_000, 0, 0, 1, false, 0, null));
+
+        keeper.memberLost();
+        pass(20_000, null);
+
+        assertThat(expiredAtMs).containsEntry(1L, 28_000L);
+    }
+
+    @Test
     void lateOwnersAreAlsoAwaitedAfterTheLossOfAMember() {
         lead(100);
         LongStream.rangeClosed(1, 100).forEach(this::renew);
