@@ -38,8 +38,14 @@ public final class FeatureLevel {
     /** The limits on leases and client sessions follow the leader's heap, see {@link #heapFactor}. */
     public static final int FLEET = 7;
 
+    /**
+     * Records and fields that older members would ignore or drop, such as an operator's settings of an instance and new
+     * gateway options. The state machine is unchanged.
+     */
+    public static final int APPLICATIONS = 8;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = FLEET;
+    public static final int NEWEST = APPLICATIONS;
 
     private FeatureLevel() {}
 
