@@ -2,6 +2,9 @@ package dev.store.api.locks;
 
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,9 @@ final class ElectionLoop implements Leadership {
     private @Nullable CompletableFuture<HeldLock> waits;
     private boolean working;
     private boolean closed;
+
+    /** The last error that was reported since this loop last led. Only its thread uses it. */
+    private @Nullable ErrorCode reported;
 
     /**
      * Creates the loop.
@@ -53,16 +59,37 @@ final class ElectionLoop implements Leadership {
             }
             boolean done = false;
             try (HeldLock lock = pending.get()) {
+                reported = null;
                 done = workUnder(lock);
             } catch (InterruptedException | CancellationException e) {
                 // Closed; this is checked below.
             } catch (ExecutionException e) {
-                // The cluster is unreachable, or the lease was lost during the wait. Campaign again.
+                report(GrpcErrors.fromGrpc(e.getCause() == null ? e : e.getCause()));
             }
             failures = done ? 0 : failures + 1;
             if (!pause(BACKOFF.pauseNanos(failures))) {
                 return;
             }
+        }
+    }
+
+    /** Reports an error that needs a person, once. The loop goes on, so that a permission that is granted later takes effect. */
+    private void report(StoreException error) {
+        boolean lasting =
+                switch (error.code()) {
+                    case INVALID_ARGUMENT,
+                            TOO_LARGE,
+                            PERMISSION_DENIED,
+                            UNAUTHENTICATED,
+                            LOCK_MISMATCH,
+                            QUOTA_EXCEEDED,
+                            NO_SPACE,
+                            UNIMPLEMENTED -> true;
+                    default -> false;
+                };
+        if (lasting && error.code() != reported) {
+            reported = error.code();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
         }
     }
 

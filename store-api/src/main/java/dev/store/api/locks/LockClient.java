@@ -152,7 +152,8 @@ public final class LockClient {
     /**
      * Takes part in a leader election until the returned handle is closed. Whenever this process is elected, the task
      * runs on a dedicated thread. The client campaigns again after the task returns or fails, after leadership is lost,
-     * and after outages.
+     * and after outages. An exception of the task goes to the uncaught exception handler. So does an error that prevents the
+     * campaign, such as an invalid name or a missing permission.
      */
     public Leadership lead(String election, Bytes value, LeaderWork work) {
         return new ElectionLoop(calls, election, () -> campaign(election, value), work).start();

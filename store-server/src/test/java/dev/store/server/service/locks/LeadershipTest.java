@@ -13,8 +13,10 @@ import dev.store.api.locks.Leadership;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -112,5 +114,21 @@ class LeadershipTest {
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.LOCK_LOST));
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    }
+
+    @Test
+    void anErrorThatPreventsTheCampaignIsReported() throws InterruptedException {
+        CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        ThreadGroup group = new ThreadGroup("application") {
+            @Override
+            public void uncaughtException(Thread thread, Throwable error) {
+                reported.complete(error);
+            }
+        };
+        Thread application = new Thread(group, () -> one.locks().lead("e".repeat(10_000), VALUE, this::work));
+        application.start();
+        application.join();
+
+        assertThat(reported).succeedsWithin(Duration.ofSeconds(30)).isInstanceOf(StoreException.class);
     }
 }
