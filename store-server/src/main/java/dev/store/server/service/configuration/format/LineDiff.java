@@ -35,24 +35,11 @@ public record LineDiff(String unified, int added, int removed) {
         int added = 0;
         int removed = 0;
         for (AbstractDelta<String> delta : patch.getDeltas()) {
-            added += count(delta.getTarget().getLines());
-            removed += count(delta.getSource().getLines());
+            added += delta.getTarget().size();
+            removed += delta.getSource().size();
         }
         List<String> unified = UnifiedDiffUtils.generateUnifiedDiff(fromName, toName, before, patch, context);
-        StringBuilder text = new StringBuilder();
-        for (String line : unified) {
-            // Like diff(1), print the marker without a +, - or space prefix.
-            text.append(
-                            line.regionMatches(1, NO_END, 0, NO_END.length()) && line.length() == NO_END.length() + 1
-                                    ? NO_END
-                                    : line)
-                    .append('\n');
-        }
-        return new LineDiff(text.toString(), added, removed);
-    }
-
-    private static int count(List<String> lines) {
-        return (int) lines.stream().filter(line -> !line.equals(NO_END)).count();
+        return new LineDiff(String.join("\n", unified) + "\n", added, removed);
     }
 
     private static List<String> lines(String text) {
@@ -62,7 +49,10 @@ public record LineDiff(String unified, int added, int removed) {
         if (text.endsWith("\n")) {
             return Arrays.asList(text.substring(0, text.length() - 1).split("\n", -1));
         }
-        // Like diff(1), add a marker so that a missing final line feed is visible.
-        return Arrays.asList((text + "\n" + NO_END).split("\n", -1));
+        // Like diff(1), mark a missing final line feed. The marker is part of the last line, so it does not count as
+        // one.
+        String[] lines = text.split("\n", -1);
+        lines[lines.length - 1] += "\n" + NO_END;
+        return Arrays.asList(lines);
     }
 }
