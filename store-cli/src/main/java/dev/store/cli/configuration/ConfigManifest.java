@@ -77,6 +77,7 @@ final class ConfigManifest {
                         .setType(ConfigText.type(text(entry, "type")))
                         .setDescription(text(entry, "description"));
                 JsonObject labels = entry.getAsJsonObject("labels");
+                draft.setKeepLabels(labels == null);
                 if (labels != null) {
                     labels.entrySet()
                             .forEach(label -> draft.putLabels(

@@ -195,12 +195,13 @@ final class ExportDirectory {
         }
     }
 
-    /** Creates the draft for a file that the manifest does not list. The entry is named after the file. */
+    /** Creates the draft for a file that the manifest does not list. An existing entry of that name keeps its metadata. */
     private static ConfigDraft draftWithoutManifest(String group, String file) {
         ConfigType type = ConfigText.typeOf(file);
         return ConfigDraft.newBuilder()
                 .setKey(ConfigText.key(group + "/" + file))
                 .setType(type == null ? ConfigType.CONFIG_TYPE_TEXT : type)
+                .setKeepMetadata(true)
                 .build();
     }
 

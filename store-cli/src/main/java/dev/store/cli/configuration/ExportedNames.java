@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ final class ExportedNames {
 
     private static String fileName(String name, ConfigType type) {
         String extension = type == ConfigType.CONFIG_TYPE_TEXT ? "txt" : ConfigText.type(type);
-        return ConfigText.typeOf(name) == type && name.contains(".") ? name : name + "." + extension;
+        ConfigType implied = Objects.requireNonNullElse(ConfigText.typeOf(name), ConfigType.CONFIG_TYPE_TEXT);
+        return implied == type && name.contains(".") ? name : name + "." + extension;
     }
 
     private static String foldedInItsDirectory(String file) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
@@ -279,5 +280,18 @@ class ExportDirectoryTest {
                             PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                     .endsWith("------"));
         }
+    }
+
+    @Test
+    void aFileWithoutAManifestKeepsTheMetadataOfItsEntry() throws IOException {
+        Files.writeString(Files.createDirectory(directory.resolve("pay")).resolve("flags"), "{}");
+        assertThat(new ExportDirectory(directory).read()).singleElement().matches(ConfigDraft::getKeepMetadata);
+    }
+
+    @Test
+    void aTextEntryKeepsAnExtensionThatImpliesNoOtherType() {
+        assertThat(Stream.of("nginx.conf", "a.json", "b").map(name -> new ExportedNames()
+                        .reserve(ConfigText.key("g/" + name), ConfigType.CONFIG_TYPE_TEXT)))
+                .containsExactly("g/nginx.conf", "g/a.json.txt", "g/b.txt");
     }
 }

@@ -9,14 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
 import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
+import org.jspecify.annotations.Nullable;
 import org.xml.sax.Attributes;
 import org.xml.sax.InputSource;
+import org.xml.sax.Locator;
 import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
-import org.xml.sax.helpers.DefaultHandler;
+import org.xml.sax.ext.DefaultHandler2;
 
-/** Validates UTF-8 XML. Document type declarations are rejected, which rules out custom and external entities. */
+/**
+ * Validates UTF-8 XML. A document type is accepted, as MyBatis and Logback files have one, but its DTD is never loaded.
+ * Declarations inside it are rejected, because they can make a small document expand without bound.
+ */
 final class XmlContent {
     private XmlContent() {}
 
@@ -30,10 +36,14 @@ final class XmlContent {
             SAXParserFactory factory = SAXParserFactory.newInstance();
             factory.setNamespaceAware(true);
             factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
-            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            factory.setFeature("http://apache.org/xml/features/nonvalidating/load-external-dtd", false);
             factory.setFeature("http://xml.org/sax/features/external-general-entities", false);
             factory.setFeature("http://xml.org/sax/features/external-parameter-entities", false);
-            factory.newSAXParser().parse(new InputSource(new StringReader(text)), new LimitHandler());
+            SAXParser parser = factory.newSAXParser();
+            LimitHandler handler = new LimitHandler();
+            parser.setProperty(XMLConstants.ACCESS_EXTERNAL_DTD, "");
+            parser.setProperty("http://xml.org/sax/properties/declaration-handler", handler);
+            parser.parse(new InputSource(new StringReader(text)), handler);
         } catch (SAXParseException e) {
             throw new ContentParser.Malformed(
                     String.valueOf(e.getMessage()), Math.max(0, e.getLineNumber()), Math.max(0, e.getColumnNumber()));
@@ -65,9 +75,41 @@ final class XmlContent {
         }
     }
 
-    private static final class LimitHandler extends DefaultHandler {
+    private static final class LimitHandler extends DefaultHandler2 {
         private final TreeSize size = new TreeSize();
         private int depth;
+        private @Nullable Locator position;
+
+        @Override
+        public void setDocumentLocator(Locator locator) {
+            position = locator;
+        }
+
+        @Override
+        public void internalEntityDecl(String name, String value) throws SAXException {
+            throw declaration();
+        }
+
+        @Override
+        public void externalEntityDecl(String name, String publicId, String systemId) throws SAXException {
+            throw declaration();
+        }
+
+        @Override
+        public void attributeDecl(String element, String name, String type, String mode, String value)
+                throws SAXException {
+            throw declaration();
+        }
+
+        @Override
+        public void elementDecl(String name, String model) throws SAXException {
+            throw declaration();
+        }
+
+        private SAXException declaration() {
+            return new SAXParseException(
+                    "declarations inside DOCTYPE are not supported; publish the file with the type text", position);
+        }
 
         @Override
         public void startElement(String uri, String localName, String name, Attributes attributes) throws SAXException {

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -8,6 +9,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.service.configuration.request.EntryName;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +46,7 @@ class ContentParserTest {
                 "TOML       | 'a = 1\nb = '             | 2",
                 "PROPERTIES | 'a=1\nb=\\u00g0'          | 2",
                 "XML        | '<a>\n</b>'               | 2",
-                "XML        | '<!DOCTYPE a><a/>'        | 1"
+                "XML        | '<!DOCTYPE a [<!ENTITY e ''x''>]><a/>' | 1"
             })
     void syntaxErrorsNameTheirLine(String type, String content, String line) {
         assertThat(malformed(ConfigType.valueOf("CONFIG_TYPE_" + type), content).details())
@@ -112,5 +114,18 @@ class ContentParserTest {
         assertThatThrownBy(() -> ContentParser.check(ENTRY, ConfigType.CONFIG_TYPE_TEXT, content))
                 .hasMessageContaining("line 2, column 3")
                 .hasMessageContaining("0xc3");
+    }
+
+    @Test
+    void aDocumentTypeIsAcceptedWithoutLoadingIt() {
+        for (String type : List.of("", " SYSTEM 'missing.dtd'", " PUBLIC '-//x//EN' 'http://127.0.0.1:1/a.dtd'")) {
+            assertThatCode(() -> ContentParser.check(
+                            ENTRY, ConfigType.CONFIG_TYPE_XML, ByteString.copyFromUtf8("<!DOCTYPE a" + type + "><a/>")))
+                    .doesNotThrowAnyException();
+        }
+        malformed(ConfigType.CONFIG_TYPE_XML, "<!DOCTYPE a [<!ENTITY % p SYSTEM 'missing.dtd'> %p;]><a/>");
+        malformed(
+                ConfigType.CONFIG_TYPE_XML,
+                "<!DOCTYPE a [<!ELEMENT a " + "(".repeat(50_000) + "b" + ",b)".repeat(50_000) + ">]><a/>");
     }
 }
